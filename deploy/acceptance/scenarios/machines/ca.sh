@@ -86,5 +86,9 @@ has said 'CRL 5, entries: 2'
 says '[1-9]' 'certificate revoked' verify www.pem
 says 0 'responses written: 1' cs ca ocsp --all --key sub -o responses --wait "$limit"
 says 0 'Reason: keyCompromise' status www.pem
+# Lost certificates and chains come back from the devices.
+rm -r "$database"/*issued "$database"/*/chain
+soon 0 'www.example.com' cs ca list --key sub
+eventually cs ca chain --key sub -o returned.pem
 eventually cs doctor
 none "a pending file is left" find . -name '*.pending'

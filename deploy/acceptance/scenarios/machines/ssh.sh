@@ -39,7 +39,8 @@ must cs ca revoke --ssh --serials lost --key ed
 lacks said 'no certificate'
 # The database goes back to before the revocation, and the cure gives sshd its list again.
 cp -a before/. "$database"
-rm ed.krl
+rm ed.krl "$database"/*ssh/*
+soon 0 "^$serial .* user $user," cs ca list --ssh --key ed
 soon 0 'authority ed: the CA database is behind' cs status
 read -ra cure < <(grep -o 'ca crl --ssh --recover --key ed' said)
 must cs "${cure[@]}"

@@ -94,6 +94,12 @@ public final class FakeDevice {
     if (message instanceof DeviceProtocol.AskLocks) {
       return new DeviceProtocol.Locks(List.of());
     }
+    if (message instanceof DeviceProtocol.AskCopies m) {
+      return new DeviceProtocol.CopiesKept(m.id(), 0, 0, Octets.EMPTY);
+    }
+    if (message instanceof DeviceProtocol.KeepCopies m) {
+      return new DeviceProtocol.CopiesKept(m.id(), -1, 0, Octets.EMPTY);
+    }
     if (message instanceof DeviceProtocol.AskCrl m) {
       return new DeviceProtocol.CrlKnown(m.id(), "-1", Octets.EMPTY, 0, List.of());
     }

@@ -31,6 +31,11 @@ public interface ShareSource {
     return Optional.empty();
   }
 
+  /** Returns the directory for copies of certificates. A device without one keeps none. */
+  default Optional<Path> copies() {
+    return Optional.empty();
+  }
+
   /**
    * Derives the key that encrypts new shares, as {@link ShareVault#sealingKey} does.
    *

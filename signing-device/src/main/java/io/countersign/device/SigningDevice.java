@@ -29,6 +29,7 @@ import io.countersign.device.internal.core.EffectQueue;
 import io.countersign.device.internal.core.Input;
 import io.countersign.device.internal.core.Step;
 import io.countersign.device.internal.ledger.DeviceEvent;
+import io.countersign.device.internal.log.CertificateCopies;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.internal.node.RecordBacklog;
 import io.countersign.protocol.internal.text.Causes;
@@ -88,6 +89,7 @@ public final class SigningDevice {
   private final JobRunner jobs;
   private final ReshareRunner resharing;
   private final ShareRehearsal rehearsal;
+  private final CertificateCopies copies;
   private final Executor compute;
   private final RecordTaker records;
   private final RecordBacklog backlog;
@@ -116,6 +118,7 @@ public final class SigningDevice {
     this.jobs = new JobRunner(context, setup, locks, nonces, compute);
     this.resharing = new ReshareRunner(context, setup, locks);
     this.rehearsal = new ShareRehearsal(setup, locks, resharing.thread());
+    this.copies = new CertificateCopies(setup.ring(), setup.shares().copies());
     this.records = new RecordTaker(setup.ring(), setup.records(), compute);
     this.backlog = new RecordBacklog(setup.ring());
     this.head = setup.log().head();
@@ -219,6 +222,18 @@ public final class SigningDevice {
     if (asked.message() instanceof DeviceProtocol.AskRecord ask) {
       compute.execute(
           () -> front.tell(new DeviceFront.Answer(asked.from(), storedRecord(ask.sequence()))));
+      return Behaviors.same();
+    }
+    if (asked.message() instanceof DeviceProtocol.KeepCopies keep) {
+      resharing
+          .thread()
+          .execute(() -> front.tell(new DeviceFront.Answer(asked.from(), copies.keep(keep))));
+      return Behaviors.same();
+    }
+    if (asked.message() instanceof DeviceProtocol.AskCopies ask) {
+      resharing
+          .thread()
+          .execute(() -> front.tell(new DeviceFront.Answer(asked.from(), copies.read(ask))));
       return Behaviors.same();
     }
     if (asked.message() instanceof DeviceProtocol.AskSources) {

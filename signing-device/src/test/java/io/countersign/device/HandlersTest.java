@@ -42,6 +42,9 @@ class HandlersTest {
             DeviceProtocol.Vetoed.class,
             DeviceProtocol.Revoked.class,
             DeviceProtocol.CrlKnown.class,
+            DeviceProtocol.KeepCopies.class,
+            DeviceProtocol.AskCopies.class,
+            DeviceProtocol.CopiesKept.class,
             DeviceProtocol.AskLocks.class, // The unlock desk answers these three.
             DeviceProtocol.Unlock.class,
             DeviceProtocol.Relock.class,

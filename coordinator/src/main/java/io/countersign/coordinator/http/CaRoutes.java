@@ -30,6 +30,7 @@ import io.countersign.protocol.evidence.internal.limits.LimitTerms;
 import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CertificateType;
+import io.countersign.protocol.internal.inventory.CopyStanding;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.internal.x509.RevokedEntry;
 import io.countersign.protocol.internal.x509.RevokedSet;
@@ -87,7 +88,8 @@ final class CaRoutes {
   /**
    * @param missing each as {@code SERIAL:TIME:REASON}
    */
-  record RevocationsView(List<DeviceView> devices, List<String> silent, List<String> missing) {}
+  record RevocationsView(
+      List<DeviceView> devices, List<String> silent, List<String> missing, CopyStanding copies) {}
 
   /** The body of {@code POST /v1/keys/NAME/chain}, and the answer to that and to {@code GET}. */
   record ChainBody(List<Octets> chain) {}
@@ -189,10 +191,13 @@ final class CaRoutes {
   }
 
   private CompletionStage<HttpResponse> revocations(Ring.KeySet key) {
-    return orUnwritable(service.standings(key)).thenCompose(all -> answer(database -> view(all)));
+    CompletionStage<CopyStanding> copies = orUnwritable(service.copies(key));
+    return orUnwritable(service.standings(key))
+        .thenCompose(all -> copies.thenCompose(kept -> answer(database -> view(all, kept))));
   }
 
-  private static RevocationsView view(Map<String, Optional<CrlExchange.Standing>> all) {
+  private static RevocationsView view(
+      Map<String, Optional<CrlExchange.Standing>> all, CopyStanding copies) {
     List<DeviceView> devices = new ArrayList<>();
     List<String> silent = new ArrayList<>();
     RevokedSet missing = RevokedSet.EMPTY;
@@ -207,7 +212,7 @@ final class CaRoutes {
       missing = missing.with(known.missing());
     }
     return new RevocationsView(
-        devices, silent, missing.entries().stream().map(RevokedEntry::text).toList());
+        devices, silent, missing.entries().stream().map(RevokedEntry::text).toList(), copies);
   }
 
   private CompletionStage<HttpResponse> chain(Ring.KeySet key) {

@@ -286,6 +286,26 @@ public sealed interface DeviceProtocol extends WireMessage {
   }
 
   /**
+   * Adds lines to a device's copies of a key's certificates. Each is a value, a space and a name.
+   * This and the next are sent only to a device that announces format version 5.
+   */
+  record KeepCopies(long id, String key, Octets lines) implements DeviceProtocol {}
+
+  /** Asks for one page of those lines, from a position in bytes. */
+  record AskCopies(long id, String key, long from, boolean namesOnly) implements DeviceProtocol {}
+
+  /**
+   * The reply to {@link KeepCopies} and {@link AskCopies}.
+   *
+   * @param size of all lines in bytes; -1 if the device cannot keep or read them
+   * @param next the position after this page
+   */
+  record CopiesKept(long id, long size, long next, Octets lines) implements DeviceProtocol {
+    public static final int PAGE_BYTES = 512 * 1024;
+    public static final long MAX_BYTES = 4L << 30;
+  }
+
+  /**
    * A device's refusal of a message about this request and attempt.
    *
    * @param device name of the refusing device

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.limits.CaUrls;
+import io.countersign.protocol.internal.inventory.CopyStanding;
 import io.countersign.protocol.internal.x509.ChainCertificates;
 import io.countersign.protocol.internal.x509.TbsCrl;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -40,13 +41,12 @@ public record AuthorityFacts(List<Authority> authorities, boolean databaseFails)
   /**
    * One key. An empty fact is one that does not apply to it, or that this process does not judge.
    *
-   * @param ahead the devices that know a CRL or revocation that the database lacks
    * @param served the CRL at the key's URL
    */
   public record Authority(
       Terms terms,
       Observed<Stored> stored,
-      Optional<Observed<List<String>>> ahead,
+      Optional<Observed<Compared>> compared,
       Optional<Observed<Served>> served,
       Optional<Observed<Acme>> acme) {
     String key() {
@@ -57,6 +57,13 @@ public record AuthorityFacts(List<Authority> authorities, boolean databaseFails)
       return stored.value().flatMap(Stored::chain);
     }
   }
+
+  /**
+   * A key's entries as compared with the devices.
+   *
+   * @param ahead the devices that know a CRL or revocation that the database lacks
+   */
+  public record Compared(List<String> ahead, CopyStanding copies) {}
 
   /** A key's settings in the record. */
   public record Terms(

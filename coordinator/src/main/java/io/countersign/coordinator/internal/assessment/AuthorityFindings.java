@@ -23,8 +23,14 @@ public final class AuthorityFindings {
     all.addAll(ChainFindings.of(facts.authorities(), now));
     for (Authority one : facts.authorities()) {
       // Until the database has caught up, the devices refuse any other cure for the CRL.
-      behind(one).or(() -> uncertified(one)).or(() -> crl(one, now)).ifPresent(all::add);
-      unknowns(one).ifPresent(all::add);
+      CopyFindings.rebuilding(one)
+          .or(() -> behind(one))
+          .or(() -> CopyFindings.chainLost(one))
+          .or(() -> uncertified(one))
+          .or(() -> crl(one, now))
+          .ifPresent(all::add);
+      unknowns(one).or(() -> CopyFindings.unread(one)).ifPresent(all::add);
+      all.addAll(CopyFindings.unkept(one));
       if (one.chain().isPresent()) {
         one.acme().ifPresent(acme -> all.addAll(AcmeFindings.of(one.key(), acme, now)));
       }
@@ -65,7 +71,11 @@ public final class AuthorityFindings {
   }
 
   private static Optional<Finding> behind(Authority one) {
-    List<String> ahead = one.ahead().flatMap(Observed::value).orElse(List.of());
+    List<String> ahead =
+        one.compared()
+            .flatMap(Observed::value)
+            .map(AuthorityFacts.Compared::ahead)
+            .orElse(List.of());
     if (ahead.isEmpty() || one.stored().value().isEmpty()) {
       return Optional.empty();
     }
@@ -74,8 +84,7 @@ public final class AuthorityFindings {
     boolean lost = purposes.contains("x509") && one.chain().isEmpty();
     List<Step> cure = new ArrayList<>();
     if (lost) {
-      cure.add(Step.byHand("put a published copy of its certificate and its issuers' into CHAIN"));
-      cure.add(Step.run("ca", "import", "CHAIN", "--key", key));
+      cure.addAll(CopyFindings.importing(key));
     }
     if (one.terms().isSshOnly()) {
       cure.add(signing(key, "ca", "crl", "--ssh", "--recover", "--key", key));
@@ -198,7 +207,7 @@ public final class AuthorityFindings {
     if (one.stored().value().isEmpty()) {
       return Optional.empty();
     }
-    return why(one.ahead())
+    return why(one.compared().filter(any -> one.terms().signsCrls()))
         .map(why -> "its revocations were not compared with the devices' (" + why + ")")
         .or(() -> why(one.served()).map(why -> "its published CRL was not read (" + why + ")"))
         .map(text -> Finding.of("crl-unknown", subject(one.key()), State.UNKNOWN, text));

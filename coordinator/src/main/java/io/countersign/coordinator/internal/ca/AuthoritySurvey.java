@@ -3,11 +3,13 @@ package io.countersign.coordinator.internal.ca;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Acme;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Authority;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Compared;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Stored;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Terms;
 import io.countersign.coordinator.internal.assessment.Observed;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
+import io.countersign.protocol.internal.inventory.CopyStanding;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -51,10 +53,10 @@ public final class AuthoritySurvey {
     Terms terms = Terms.of(ring, key);
     CompletableFuture<Observed<Stored>> stored =
         bounded(service.lookUp(database -> Observed.of(stored(database, key))));
-    Optional<CompletableFuture<Observed<List<String>>>> ahead =
-        terms.signsCrls()
-            ? Optional.of(bounded(service.standings(key).thenApply(AuthoritySurvey::ahead)))
-            : Optional.empty();
+    Optional<CompletableFuture<Observed<Compared>>> ahead =
+        Optional.of(
+            bounded(
+                service.standings(key).thenCombine(service.copies(key), AuthoritySurvey::ahead)));
     Optional<CompletableFuture<Observed<Acme>>> acme =
         AcmeTerms.of(ring, key.name()).map(this::acme);
     return CompletableFuture.allOf(
@@ -77,15 +79,19 @@ public final class AuthoritySurvey {
         database.crl(key).map(crl -> AuthorityFacts.Crl.of(crl.entry().der())));
   }
 
-  private static Observed<List<String>> ahead(Map<String, Optional<CrlExchange.Standing>> all) {
+  private static Observed<Compared> ahead(
+      Map<String, Optional<CrlExchange.Standing>> all, CopyStanding copies) {
     if (all.values().stream().allMatch(Optional::isEmpty)) {
       return Observed.unknown("no device answers");
     }
     return Observed.of(
-        all.entrySet().stream()
-            .filter(device -> device.getValue().filter(CrlExchange.Standing::isBeyond).isPresent())
-            .map(Map.Entry::getKey)
-            .toList());
+        new Compared(
+            all.entrySet().stream()
+                .filter(
+                    device -> device.getValue().filter(CrlExchange.Standing::isBeyond).isPresent())
+                .map(Map.Entry::getKey)
+                .toList(),
+            copies));
   }
 
   private CompletableFuture<Observed<Acme>> acme(AcmeTerms terms) {

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import org.bouncycastle.asn1.x509.TBSCertificate;
 
 /**
@@ -33,13 +34,14 @@ import org.bouncycastle.asn1.x509.TBSCertificate;
 public final class CaDatabase {
   private static final String SERIAL = "ca:serial";
   private static final String CRL = "crl";
-  private static final String CHAIN = "chain";
 
   private final CaStorage storage;
   private final CertificateArchive archive;
   private final Inventory inventory;
   private final CompromisedKeys compromised;
+  private final CopiedEntries copied;
   private final InstantSource clock;
+  private volatile BiConsumer<Ring.KeySet, String> onStored = (key, name) -> {};
 
   /** The requests that are being signed, by their holder. */
   private final Map<Object, Reservation> reservations = new HashMap<>();
@@ -72,7 +74,25 @@ public final class CaDatabase {
     this.archive = new CertificateArchive(storage, journal);
     this.inventory = new Inventory(storage, archive, journal);
     this.compromised = new CompromisedKeys(storage, inventory);
+    this.copied = new CopiedEntries(storage, inventory, archive);
     this.clock = clock;
+  }
+
+  CopiedEntries copied() {
+    return copied;
+  }
+
+  /** Sets who is told the {@link CopyLine#name} of each certificate that was just signed. */
+  void onStored(BiConsumer<Ring.KeySet, String> listener) {
+    onStored = listener;
+  }
+
+  /** Call it after certificates have come back from the devices. */
+  void reviewCompromises(Ring.KeySet key) throws IOException {
+    Optional<CaEntry> crl = read(folderOf(key), CRL);
+    if (crl.isPresent()) {
+      compromised.review(key, crl.get());
+    }
   }
 
   public Inventory inventory() {
@@ -248,7 +268,7 @@ public final class CaDatabase {
             input.finished(tbs.get().getSignature(), signature));
     KeyChain alone = new KeyChain(List.of(entry.der()));
     if (alone.isRootOf(key) && chain(key).map(stored -> stored.isRootOf(key)).orElse(true)) {
-      storage.write(folderOf(key), CHAIN, new CaEntry(input.id(), alone.encode()).encode());
+      storeChain(key, new CaEntry(input.id(), alone.encode()));
     }
   }
 
@@ -266,6 +286,7 @@ public final class CaDatabase {
     // Written again if it exists, because a failed write may have left it visible but not durable.
     CaEntry entry = earlier.orElse(finished);
     inventory.store(input.key(), type, name, entry);
+    onStored.accept(input.key(), CopyLine.nameOf(type, name));
     return entry;
   }
 
@@ -304,11 +325,15 @@ public final class CaDatabase {
 
   /** Replaces a key's chain by one that {@link KeyChain#requireOf} has accepted. */
   void replaceChain(Ring.KeySet key, KeyChain chain) throws IOException {
-    storage.write(folderOf(key), CHAIN, new CaEntry(CaEntry.NO_REQUEST, chain.encode()).encode());
+    storeChain(key, new CaEntry(CaEntry.NO_REQUEST, chain.encode()));
+  }
+
+  private void storeChain(Ring.KeySet key, CaEntry chain) throws IOException {
+    copied.storeChain(key, chain, Math.max(clock.millis(), copied.chainTime(key) + 1));
   }
 
   public Optional<KeyChain> chain(Ring.KeySet key) throws IOException {
-    return read(folderOf(key), CHAIN).map(entry -> KeyChain.decode(entry.der()));
+    return read(folderOf(key), CopiedEntries.CHAIN).map(entry -> KeyChain.decode(entry.der()));
   }
 
   public Optional<Crl> crl(Ring.KeySet key) throws IOException {

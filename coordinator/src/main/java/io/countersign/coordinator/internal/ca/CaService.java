@@ -16,11 +16,14 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CertificateType;
+import io.countersign.protocol.internal.inventory.CopyStanding;
 import io.countersign.protocol.internal.policy.LargeContent;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.DeviceProtocol.CopiesKept;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
@@ -40,6 +43,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,6 +82,7 @@ public final class CaService implements akka.actor.Extension {
   private volatile @Nullable GroupCommitter log;
   private volatile Optional<ArchiveSchedule> archiving = Optional.empty();
   private volatile Optional<CrlExchange> devices = Optional.empty();
+  private volatile Optional<CopyExchange> copies = Optional.empty();
   private volatile Optional<ValidationRelay> validators = Optional.empty();
 
   /** Work on the database, which may block. */
@@ -128,7 +133,10 @@ public final class CaService implements akka.actor.Extension {
   public CrlExchange connect(
       Ring ring, ActorRef<SecureChannel.Message> channel, InstantSource clock) {
     DeviceCalls calls = new DeviceCalls(channel, Adapter.toTyped(scheduler));
-    CrlExchange exchange = new CrlExchange(this, ring, calls, clock);
+    CopyExchange copying = new CopyExchange(new Parties(calls), ring, clock);
+    database.onStored(copying::stored);
+    copies = Optional.of(copying);
+    CrlExchange exchange = new CrlExchange(this, ring, calls, copying, clock);
     devices = Optional.of(exchange);
     return exchange;
   }
@@ -166,6 +174,19 @@ public final class CaService implements akka.actor.Extension {
                 devices
                     .map(exchange -> exchange.standings(key, stored))
                     .orElseGet(() -> CompletableFuture.completedFuture(Map.of())));
+  }
+
+  /** Compares a key's certificates with the devices' copies, which brings lost ones back. */
+  public CompletionStage<CopyStanding> copies(Ring.KeySet key) {
+    return copies
+        .map(exchange -> exchange.standing(key))
+        .orElseGet(() -> CompletableFuture.completedFuture(CopyStanding.NONE));
+  }
+
+  private <T> CompletionStage<T> deposited(Ring.KeySet key, T result) {
+    return copies
+        .map(exchange -> exchange.deposit(key).thenApply(done -> result))
+        .orElseGet(() -> CompletableFuture.completedFuture(result));
   }
 
   /** Returns true if the CRL that follows this one is being signed, or is stored already. */
@@ -301,13 +322,18 @@ public final class CaService implements akka.actor.Extension {
   public CompletionStage<Octets> record(
       SigningInput input, Octets signature, BooleanSupplier wanted) {
     return persistently(
-        db -> {
-          db.record(input, signature);
-          devices.filter(exchange -> input.isCrl()).ifPresent(CrlExchange::afterStoring);
-          return signature;
-        },
-        "request " + input.id(),
-        wanted);
+            db -> {
+              db.record(input, signature);
+              devices.filter(exchange -> input.isCrl()).ifPresent(CrlExchange::afterStoring);
+              return signature;
+            },
+            "request " + input.id(),
+            wanted)
+        .thenCompose(
+            stored ->
+                input.isCrl()
+                    ? CompletableFuture.completedFuture(stored)
+                    : deposited(input.key(), stored));
   }
 
   /**
@@ -318,18 +344,21 @@ public final class CaService implements akka.actor.Extension {
   public CompletionStage<Optional<EvidenceException>> importChain(
       Ring.KeySet key, KeyChain chain, String requester) {
     return run(
-        db ->
-            refusal(
-                () -> {
-                  chain.requireOf(key);
-                  String hash = chain.certificates().get(0).sha256().hex();
-                  audit(Map.of("key", key.name(), "requester", requester, "certificate", hash));
-                  db.replaceChain(key, chain);
-                }),
-        writer);
+            db ->
+                refusal(
+                    () -> {
+                      chain.requireOf(key);
+                      auditImport(key, chain, requester);
+                      db.replaceChain(key, chain);
+                    }),
+            writer)
+        .thenCompose(refusal -> deposited(key, refusal));
   }
 
-  private void audit(Map<String, Object> body) throws IOException {
+  private void auditImport(Ring.KeySet key, KeyChain chain, String requester) throws IOException {
+    String hash = chain.certificates().get(0).sha256().hex();
+    Map<String, Object> body =
+        Map.of("key", key.name(), "requester", requester, "certificate", hash);
     GroupCommitter auditLog = log;
     if (auditLog == null) {
       throw new IOException("the coordinator has not opened its audit log yet");
@@ -373,6 +402,44 @@ public final class CaService implements akka.actor.Extension {
     CompletableFuture<T> result = new CompletableFuture<>();
     writer.execute(new Attempt<>(work, what, wanted, result));
     return result;
+  }
+
+  private final class Parties implements CopyParties {
+    private final DeviceCalls calls;
+
+    Parties(DeviceCalls calls) {
+      this.calls = calls;
+    }
+
+    @Override
+    public CompletionStage<CopiesKept> call(String device, LongFunction<DeviceProtocol> message) {
+      return calls.copies(device, message).thenApplyAsync(reply -> reply, reader);
+    }
+
+    @Override
+    public <T> CompletionStage<T> lookUp(Work<T> work) {
+      return run(work, reader);
+    }
+
+    @Override
+    public <T> CompletionStage<T> search(Work<T> work) {
+      return run(work, searcher);
+    }
+
+    @Override
+    public <T> CompletionStage<T> write(Work<T> work) {
+      return run(work, writer);
+    }
+
+    @Override
+    public void auditChain(Ring.KeySet key, KeyChain chain, String from) throws IOException {
+      auditImport(key, chain, from);
+    }
+
+    @Override
+    public void after(Duration pause, Runnable task) {
+      calls.after(pause, task);
+    }
   }
 
   private final class Attempt<T> implements Runnable {

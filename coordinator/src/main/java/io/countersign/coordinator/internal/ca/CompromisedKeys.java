@@ -60,6 +60,11 @@ final class CompromisedKeys {
     }
   }
 
+  /** Reads the stored CRL again, because certificates that it lists may have come back. */
+  void review(Ring.KeySet key, CaEntry crl) throws IOException {
+    note(key, compromises(crl));
+  }
+
   /** Notes the compromises of a CRL that is about to replace the stored one. */
   void follow(Ring.KeySet key, Optional<CaEntry> stored, CaEntry next) throws IOException {
     Map<BigInteger, Integer> added = compromises(next);

@@ -11,6 +11,7 @@ import io.countersign.protocol.internal.x509.CrlContents;
 import io.countersign.protocol.internal.x509.RevokedEntry;
 import io.countersign.protocol.internal.x509.SignedDer;
 import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.DeviceProtocol.CopiesKept;
 import io.countersign.protocol.wire.DeviceProtocol.CrlKnown;
 import io.countersign.protocol.wire.WireMessage;
 import java.io.IOException;
@@ -156,6 +157,7 @@ public final class CrlExchange {
   private final CaService service;
   private final Ring ring;
   private final DeviceCalls calls;
+  private final CopyExchange copies;
   private final InstantSource clock;
   private final Map<String, Device> devices = new ConcurrentHashMap<>();
 
@@ -165,21 +167,28 @@ public final class CrlExchange {
   /**
    * @param clock monotonic
    */
-  CrlExchange(CaService service, Ring ring, DeviceCalls calls, InstantSource clock) {
+  CrlExchange(
+      CaService service, Ring ring, DeviceCalls calls, CopyExchange copies, InstantSource clock) {
     this.service = service;
     this.ring = ring;
     this.calls = calls;
+    this.copies = copies;
     this.clock = clock;
   }
 
   /** Sees every message of a node, and returns true if it concerns nobody else. */
   public boolean take(String from, WireMessage message) {
     if (message instanceof CrlKnown reply) {
-      calls.answered(from, reply);
+      calls.answered(from, reply.id(), reply);
+      return true;
+    }
+    if (message instanceof CopiesKept reply) {
+      calls.answered(from, reply.id(), reply);
       return true;
     }
     if (message instanceof DeviceProtocol.DeviceState state) {
       device(from).ifPresent(device -> device.reported(state.ring()));
+      copies.reported(from, state.ring());
     } else if (message instanceof DeviceProtocol.Refused refused
         && refused.refusal().check().equals(RevocationRule.CHECK)) {
       device(from).ifPresent(device -> device.dueIn(RETRY));

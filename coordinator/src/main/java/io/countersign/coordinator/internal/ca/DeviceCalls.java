@@ -5,6 +5,7 @@ import akka.actor.typed.Scheduler;
 import akka.actor.typed.javadsl.AskPattern;
 import io.countersign.coordinator.internal.node.SecureChannel;
 import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.DeviceProtocol.CopiesKept;
 import io.countersign.protocol.wire.DeviceProtocol.CrlKnown;
 import java.time.Duration;
 import java.util.Map;
@@ -16,18 +17,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import scala.concurrent.ExecutionContext;
 
-/** Sends a device one message about a key's CRLs, and awaits its reply. Thread-safe. */
+/**
+ * Sends a device one message about a key's CRLs or certificates, and awaits its reply. Thread-safe.
+ */
 final class DeviceCalls {
-  /** The format version of the first build that reads these messages. */
+  /** The format version of the first build that reads messages about CRLs. */
   private static final int SINCE_VERSION = 4;
 
+  private static final int COPIES_SINCE_VERSION = 5;
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
+
+  /** The device's build does not read the message. */
+  static final class EarlierRelease extends IllegalStateException {
+    private static final long serialVersionUID = 1;
+  }
 
   private record Call(String device, long id) {}
 
   private final ActorRef<SecureChannel.Message> channel;
   private final Scheduler scheduler;
-  private final Map<Call, CompletableFuture<CrlKnown>> open = new ConcurrentHashMap<>();
+  private final Map<Call, CompletableFuture<DeviceProtocol>> open = new ConcurrentHashMap<>();
 
   /** Starts at the time, so that a reply to an earlier process matches no call. */
   private final AtomicLong ids = new AtomicLong(System.nanoTime());
@@ -42,15 +51,25 @@ final class DeviceCalls {
    * @return fails if the device runs an earlier release, or does not answer
    */
   CompletionStage<CrlKnown> call(String device, LongFunction<DeviceProtocol> message) {
+    return send(device, SINCE_VERSION, message).thenApply(CrlKnown.class::cast);
+  }
+
+  /** As {@link #call}, for copies of certificates. */
+  CompletionStage<CopiesKept> copies(String device, LongFunction<DeviceProtocol> message) {
+    return send(device, COPIES_SINCE_VERSION, message).thenApply(CopiesKept.class::cast);
+  }
+
+  private CompletionStage<DeviceProtocol> send(
+      String device, int since, LongFunction<DeviceProtocol> message) {
     return AskPattern.<SecureChannel.Message, Map<String, Integer>>ask(
             channel, SecureChannel.ShowVersions::new, TIMEOUT, scheduler)
         .thenComposeAsync(
             versions -> {
-              if (versions.getOrDefault(device, 1) < SINCE_VERSION) {
-                throw new IllegalStateException("it runs an earlier release");
+              if (versions.getOrDefault(device, 1) < since) {
+                throw new EarlierRelease();
               }
               Call call = new Call(device, ids.incrementAndGet());
-              CompletableFuture<CrlKnown> reply = new CompletableFuture<>();
+              CompletableFuture<DeviceProtocol> reply = new CompletableFuture<>();
               open.put(call, reply);
               channel.tell(new SecureChannel.Send(device, message.apply(call.id())));
               after(TIMEOUT, () -> reply.completeExceptionally(new TimeoutException()));
@@ -64,8 +83,8 @@ final class DeviceCalls {
     scheduler.scheduleOnce(pause, task, ExecutionContext.fromExecutor(Runnable::run));
   }
 
-  void answered(String device, CrlKnown reply) {
-    CompletableFuture<CrlKnown> call = open.get(new Call(device, reply.id()));
+  void answered(String device, long id, DeviceProtocol reply) {
+    CompletableFuture<DeviceProtocol> call = open.get(new Call(device, id));
     if (call != null) {
       call.complete(reply);
     }

@@ -294,8 +294,12 @@ public final class Inventory {
     }
   }
 
+  String generation(String folder) throws IOException {
+    return imports.get() + " " + storage.generation(folder);
+  }
+
   private void compare(String folder, CertificateType type) throws IOException {
-    String state = imports.get() + " " + storage.generation(folder);
+    String state = generation(folder);
     if (state.equals(compared.get(folder))) {
       return;
     }

@@ -7,13 +7,13 @@ import io.countersign.protocol.internal.x509.ChainCertificates;
 import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import org.bouncycastle.asn1.ASN1EncodableVector;
-import org.bouncycastle.asn1.ASN1OctetString;
-import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.DERSequence;
 
@@ -112,9 +112,27 @@ public record KeyChain(List<Octets> certificates) {
   }
 
   static KeyChain decode(Octets stored) {
-    return new KeyChain(
-        Arrays.stream(ASN1Sequence.getInstance(stored.toByteArray()).toArray())
-            .map(der -> Octets.of(ASN1OctetString.getInstance(der).getOctets()))
-            .toList());
+    List<Octets> certificates = new ArrayList<>();
+    // Level by level, because a device's copy may be nested to any depth.
+    ByteBuffer all = contents(stored.asBuffer());
+    while (all.hasRemaining()) {
+      ByteBuffer one = contents(all);
+      byte[] der = new byte[one.remaining()];
+      one.get(der);
+      certificates.add(Octets.of(der));
+    }
+    return new KeyChain(certificates);
+  }
+
+  private static ByteBuffer contents(ByteBuffer in) {
+    int length = in.getShort() & 0xff;
+    if (length > 0x7f) {
+      byte[] digits = new byte[length & 0x7f];
+      in.get(digits);
+      length = new BigInteger(1, digits).intValueExact();
+    }
+    ByteBuffer contents = in.slice(in.position(), length);
+    in.position(in.position() + length);
+    return contents;
   }
 }

@@ -41,7 +41,7 @@ public record SigningInput(Ring.KeySet key, Octets id, SigningRequest request, O
 
   private static final int SEQUENCE = 0x30;
 
-  private static final Map<SignatureAlgorithm, String> SSH_ALGORITHMS =
+  static final Map<SignatureAlgorithm, String> SSH_ALGORITHMS =
       Map.of(
           SignatureAlgorithm.ED25519, SshEncoding.ED25519,
           SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, "rsa-sha2-256",
@@ -75,11 +75,15 @@ public record SigningInput(Ring.KeySet key, Octets id, SigningRequest request, O
     if (algorithm == null || sshCertificate().isEmpty()) {
       return Optional.empty();
     }
+    return Optional.of(new CaEntry(id, joinedSsh(content, algorithm, signature)));
+  }
+
+  static Octets joinedSsh(Octets content, String algorithm, Octets signature) {
     byte[] field =
         SshEncoding.strings(
             SshEncoding.strings(SshEncoding.ascii(algorithm), signature.toByteArray()));
     ByteBuffer out = ByteBuffer.allocate(content.length() + field.length);
-    return Optional.of(new CaEntry(id, Octets.of(out.put(content.asBuffer()).put(field).array())));
+    return Octets.of(out.put(content.asBuffer()).put(field).array());
   }
 
   /** Returns the OpenSSH certificate, if it names the key as its authority. */
@@ -165,6 +169,11 @@ public record SigningInput(Ring.KeySet key, Octets id, SigningRequest request, O
 
   /** Returns the finished certificate or CRL, with the content byte for byte. */
   CaEntry finished(AlgorithmIdentifier algorithm, Octets signature) throws IOException {
+    return new CaEntry(id, joined(content, algorithm, signature));
+  }
+
+  static Octets joined(Octets content, AlgorithmIdentifier algorithm, Octets signature)
+      throws IOException {
     byte[] name = algorithm.getEncoded(ASN1Encoding.DER);
     byte[] bits = new DERBitString(signature.toByteArray()).getEncoded();
     int length = content.length() + name.length + bits.length;
@@ -173,7 +182,7 @@ public record SigningInput(Ring.KeySet key, Octets id, SigningRequest request, O
     ByteBuffer der = ByteBuffer.allocate(2 + digits.length + length);
     der.put((byte) SEQUENCE).put((byte) (0x80 | digits.length)).put(digits);
     der.put(content.asBuffer()).put(name).put(bits);
-    return new CaEntry(id, Octets.of(der.array()));
+    return Octets.of(der.array());
   }
 
   /** Returns true if a stored certificate or CRL has exactly this content. */

@@ -10,6 +10,7 @@ import io.countersign.coordinator.internal.assessment.AuthorityFacts.Served;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Stored;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Terms;
 import io.countersign.protocol.evidence.internal.limits.CaUrls;
+import io.countersign.protocol.internal.inventory.CopyStanding;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.time.Instant;
@@ -30,6 +31,7 @@ class AuthorityFindingsTest {
     Optional<Duration> maxLifetime = Optional.empty();
     Optional<Chain> chain;
     Optional<Crl> crl = Optional.of(crl(-1, 29));
+    CopyStanding copies = CopyStanding.NONE;
     boolean readable = true;
     Observed<List<String>> ahead = Observed.of(List.of());
     Optional<Observed<Served>> served = Optional.empty();
@@ -45,7 +47,10 @@ class AuthorityFindingsTest {
       return new Authority(
           new Terms(name, purposes, maxLifetime, urls, acme.isPresent()),
           readable ? Observed.of(new Stored(chain, crl)) : Observed.unknown("no answer"),
-          Optional.of(ahead),
+          Optional.of(
+              new Observed<>(
+                  ahead.value().map(names -> new AuthorityFacts.Compared(names, copies)),
+                  ahead.why())),
           served,
           acme);
     }
@@ -158,6 +163,24 @@ class AuthorityFindingsTest {
     root.chain = Optional.empty();
     assertThat(only("ca-database-lost, authority root, needs-step", root))
         .startsWith("ca import CHAIN --key root");
+  }
+
+  @Test
+  void copiesThatAreNotReadOrNotKeptAreReported() {
+    List<String> none = List.of();
+    List<String> some = List.of("amber", "basalt");
+    root.copies = new CopyStanding(some, some, none, none, none);
+    only("ca-database-rebuilding, authority root, unknown", root);
+    root.copies = new CopyStanding(none, some, none, none, none);
+    only("ca-copies-unread, authority root, unknown", root);
+    root.copies = new CopyStanding(none, none, some, none, none);
+    only("ca-copies-unsupported, authority root, advice", root);
+    root.copies = new CopyStanding(none, none, none, some, none);
+    only("ca-copies-failing, authority root, advice", root);
+    root.copies = new CopyStanding(none, none, none, none, some);
+    root.chain = Optional.empty();
+    assertThat(only("ca-database-lost, authority root, needs-step", root))
+        .containsExactly("ca import CHAIN --key root");
   }
 
   @Test

@@ -59,26 +59,51 @@ final class CaDatabase {
    */
   Issuer issuer() throws InterruptedException {
     Optional<Issuer> issuer = findIssuer();
-    if (issuer.isEmpty()) {
-      requireNoLostIssuer();
+    if (issuer.isPresent()) {
+      return issuer.get();
+    }
+    Optional<DeviceCrls> known = compared();
+    issuer = findIssuer(); // The comparison may have brought it back.
+    if (issuer.isPresent()) {
+      return issuer.get();
+    }
+    known.ifPresent(this::requireNoLostIssuer);
+    if (known.filter(all -> !all.copies().earlier().isEmpty()).isPresent()) {
       throw new IllegalArgumentException(
-          "key %s is not a CA yet: run 'countersign ca init', or 'ca csr' and 'ca import'"
+          "key %1$s has no CA certificate, and devices of an earlier release cannot tell if it had one. If it did, run 'countersign ca import --key %1$s CHAIN' with the published one; for a new CA, see 'countersign ca --help'"
               .formatted(key.name()));
     }
-    return issuer.get();
+    throw new IllegalArgumentException(
+        "key %s is not a CA yet: run 'countersign ca init', or 'ca csr' and 'ca import'"
+            .formatted(key.name()));
+  }
+
+  /** Has the database compared with the devices, if the coordinator can do that. */
+  Optional<DeviceCrls> compared() throws InterruptedException {
+    try {
+      return Optional.of(atDevices());
+    } catch (ClientException unanswered) {
+      return Optional.empty(); // As from a coordinator of release 0.2.0.
+    }
   }
 
   /**
    * Call this only for a key without a CA certificate.
    *
-   * @throws IllegalArgumentException if devices know CRLs of the key that the database has lost
+   * @throws IllegalArgumentException if the devices know that it had one, or may know
    */
-  void requireNoLostIssuer() throws InterruptedException {
-    Optional<String> behind;
-    try {
-      behind = atDevices().finding();
-    } catch (ClientException unanswered) {
-      return; // As for a key that signs no CRLs, or from a coordinator of release 0.2.0.
+  void requireNoLostIssuer(DeviceCrls known) {
+    Optional<String> doubt = known.copies().doubt();
+    if (doubt.isPresent()) {
+      throw new IllegalArgumentException(
+          "key %s may have a CA certificate at the devices: %s. Try again when 'countersign status' no longer says so"
+              .formatted(key.name(), doubt.get()));
+    }
+    Optional<String> behind = known.finding();
+    if (behind.isEmpty() && !known.copies().chainAt().isEmpty()) {
+      throw new IllegalArgumentException(
+          "key %1$s has been a CA, and too few devices have its certificate (%2$s): start the others, or run 'countersign ca import --key %1$s CHAIN' with the published one"
+              .formatted(key.name(), String.join(", ", known.copies().chainAt())));
     }
     if (behind.isPresent()) {
       throw new IllegalArgumentException(

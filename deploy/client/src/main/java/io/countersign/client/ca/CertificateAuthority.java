@@ -1,5 +1,6 @@
 package io.countersign.client.ca;
 
+import io.countersign.client.ca.internal.DeviceCrls;
 import io.countersign.client.ca.internal.Drafts;
 import io.countersign.client.ca.internal.Inventory;
 import io.countersign.client.ca.internal.PkiFile;
@@ -311,6 +312,11 @@ public final class CertificateAuthority implements AutoCloseable {
   }
 
   private final class OwnSearches implements Searches {
+    @Override
+    public Optional<DeviceCrls> compared() throws InterruptedException {
+      return database.compared();
+    }
+
     @Override
     public Inventory inventory() {
       return database.inventory();

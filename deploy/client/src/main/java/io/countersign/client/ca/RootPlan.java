@@ -1,5 +1,6 @@
 package io.countersign.client.ca;
 
+import io.countersign.client.ca.internal.DeviceCrls;
 import io.countersign.client.internal.Prepared;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;
@@ -77,11 +78,12 @@ record RootPlan(
     X500Name name;
     OptionalInt length = pathLength;
     if (subjectName.isPresent()) {
+      Optional<DeviceCrls> known = database.compared();
       Optional<Issuer> existing = database.findIssuer();
       if (existing.isPresent()) {
         throw exists(existing.get());
       }
-      database.requireNoLostIssuer();
+      known.ifPresent(database::requireNoLostIssuer);
       name = subjectName.get();
     } else {
       Issuer issuer = database.issuer();

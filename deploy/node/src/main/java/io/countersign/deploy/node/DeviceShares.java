@@ -3,6 +3,7 @@ package io.countersign.deploy.node;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.device.ShareSource;
 import io.countersign.device.ShareVault;
+import io.countersign.device.internal.log.CertificateCopies;
 import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.engine.VaultKey;
@@ -30,6 +31,11 @@ record DeviceShares(NodeConfig.DevicePart device, Ring ring, String name, Secret
   @Override
   public Optional<Path> folder() {
     return Optional.of(device.shares());
+  }
+
+  @Override
+  public Optional<Path> copies() {
+    return Optional.of(device.shares().resolveSibling(CertificateCopies.FOLDER));
   }
 
   @Override

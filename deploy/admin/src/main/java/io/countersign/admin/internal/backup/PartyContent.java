@@ -18,6 +18,7 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.PassphraseSource;
 import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.device.internal.log.CertificateCopies;
 import io.countersign.protocol.log.LogArchive;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -55,11 +56,13 @@ final class PartyContent {
 
   /**
    * Process state, locks, temporary files, the indexes that a coordinator derives from its journal,
-   * and the records, which a backup has in its public part.
+   * the copies of certificates that it sends to a device again, and the records, which a backup has
+   * in its public part.
    */
   private static final Pattern LEFT_OUT =
       Pattern.compile(
-          "run(/.*)?|journal/("
+          CertificateCopies.FOLDER
+              + "(/.*)?|run(/.*)?|journal/("
               + RequestHistory.FOLDER
               + "|"
               + Inventory.FOLDER

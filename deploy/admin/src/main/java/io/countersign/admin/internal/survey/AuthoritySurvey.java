@@ -12,6 +12,7 @@ import io.countersign.coordinator.internal.assessment.AuthorityFacts;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Acme;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Authority;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Chain;
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Compared;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Crl;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Served;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Stored;
@@ -43,7 +44,7 @@ public final class AuthoritySurvey {
   private record Asked(
       Terms terms,
       Future<Observed<Stored>> stored,
-      Optional<Future<Observed<List<String>>>> ahead,
+      Optional<Future<Observed<Compared>>> ahead,
       Optional<Future<Observed<Served>>> served,
       Optional<Future<Observed<Acme>>> acme) {}
 
@@ -174,13 +175,11 @@ public final class AuthoritySurvey {
     return get(key, "crl").map(CrlAnswer::read).map(Crl::of);
   }
 
-  private Optional<Future<Observed<List<String>>>> ahead(Inquiries inquiries, Terms terms) {
-    return terms.signsCrls()
-        ? Optional.of(inquiries.start(() -> ahead(terms.key())))
-        : Optional.empty();
+  private Optional<Future<Observed<Compared>>> ahead(Inquiries inquiries, Terms terms) {
+    return Optional.of(inquiries.start(() -> ahead(terms.key())));
   }
 
-  private Observed<List<String>> ahead(String key) throws InterruptedException {
+  private Observed<Compared> ahead(String key) throws InterruptedException {
     Optional<DeviceCrls> known = get(key, DeviceCrls.RESOURCE).map(DeviceCrls::read);
     if (known.isEmpty()) {
       return Observed.unknown("the coordinator's release cannot ask them");
@@ -188,10 +187,12 @@ public final class AuthoritySurvey {
     return known.get().devices().isEmpty()
         ? Observed.unknown("no device answers")
         : Observed.of(
-            known.get().devices().stream()
-                .filter(device -> device.ahead() || device.missing() > 0)
-                .map(DeviceCrls.Device::name)
-                .toList());
+            new Compared(
+                known.get().devices().stream()
+                    .filter(device -> device.ahead() || device.missing() > 0)
+                    .map(DeviceCrls.Device::name)
+                    .toList(),
+                known.get().copies()));
   }
 
   private Optional<Future<Observed<Acme>>> acme(

@@ -3,6 +3,7 @@ package io.countersign.client.ca.internal;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.internal.inventory.CopyStanding;
 import io.countersign.protocol.internal.policy.RevocationRule;
 import io.countersign.protocol.internal.x509.RevokedEntry;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the devices know of a key's CRLs beyond the CA database. Nobody has signed it.
@@ -19,7 +21,8 @@ import java.util.stream.Collectors;
  * @param silent the names of the others
  * @param missing the revocations that the database's newest CRL lacks
  */
-public record DeviceCrls(List<Device> devices, List<String> silent, List<RevokedEntry> missing) {
+public record DeviceCrls(
+    List<Device> devices, List<String> silent, List<RevokedEntry> missing, CopyStanding copies) {
   /** The last part of the route, below that of the key. */
   public static final String RESOURCE = "revocations";
 
@@ -59,11 +62,25 @@ public record DeviceCrls(List<Device> devices, List<String> silent, List<Revoked
               one.path("ahead").asBoolean(),
               one.path("missing").asInt()));
     }
-    List<String> silent = new ArrayList<>();
-    answer.path("silent").forEach(name -> silent.add(Name.printable(name.asText())));
     List<RevokedEntry> missing = new ArrayList<>();
     answer.path("missing").forEach(text -> missing.add(RevokedEntry.parse(text.asText())));
-    return new DeviceCrls(devices, silent, missing);
+    JsonNode copies = answer.path("copies");
+    return new DeviceCrls(
+        devices,
+        names(answer, "silent"),
+        missing,
+        new CopyStanding(
+            names(copies, "rebuilding"),
+            names(copies, "unread"),
+            names(copies, "earlier"),
+            names(copies, "failing"),
+            names(copies, "chainAt")));
+  }
+
+  private static List<String> names(JsonNode object, String field) {
+    List<String> names = new ArrayList<>();
+    object.path(field).forEach(name -> names.add(Name.printable(name.asText())));
+    return names;
   }
 
   /** Says which devices know more than the database; empty if none does. */
@@ -74,6 +91,19 @@ public record DeviceCrls(List<Device> devices, List<String> silent, List<Revoked
             .map(Device::text)
             .collect(Collectors.joining(", "));
     return names.isEmpty() ? Optional.empty() : Optional.of("the CA database is behind " + names);
+  }
+
+  /** Says why an answer from the database may be incomplete, with the next steps. */
+  public List<String> warnings(String key) {
+    return Stream.of(
+            copies
+                .doubt()
+                .map(
+                    text ->
+                        text + ": repeat this command when 'countersign status' no longer says so"),
+            problem(key))
+        .flatMap(Optional::stream)
+        .toList();
   }
 
   /** Returns the finding with the next step. */

@@ -8,6 +8,7 @@ import io.countersign.client.ca.RevocationReason;
 import java.math.BigInteger;
 import java.util.Collection;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
@@ -21,6 +22,9 @@ public interface Searches {
   }
 
   Inventory inventory();
+
+  /** Has the database compared with the devices; empty if the coordinator cannot do that. */
+  Optional<DeviceCrls> compared() throws InterruptedException;
 
   /**
    * Revokes the certificates that a search has found, without looking them up again. A pending

@@ -50,6 +50,9 @@ final class CaCrlCommand implements Callable<Integer> {
           (recover ? "--recover" : "--drop-expired") + " needs a new CRL: leave out --fetch");
     }
     try (CertificateAuthority ca = options.open()) {
+      if (fetch) {
+        options.warnIfIncomplete(ca);
+      }
       Function<CrlOptions, CaOperation<RevocationList>> next = recover ? ca::recoverCrl : ca::crl;
       return fetch
           ? output.fetch(options, ca)

@@ -98,6 +98,7 @@ final class CaListCommand implements Callable<Integer> {
       throws InterruptedException {
     Inventory inventory = Searches.of(ca).inventory();
     inventory.requirePurpose(query.type());
+    List<String> warnings = options.warnIfIncomplete(ca);
     Optional<RevocationList> crl = ca.newestCrl();
     List<Map<String, Object>> rows = new ArrayList<>();
     if (!options.json()) {
@@ -120,7 +121,7 @@ final class CaListCommand implements Callable<Integer> {
           }
         });
     if (options.json()) {
-      Console.json(Map.of("exit", 0, "certificates", rows));
+      Console.json(Map.of("exit", 0, "certificates", rows, "warnings", warnings));
     }
   }
 

@@ -79,6 +79,9 @@ final class CaOcspCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.LOCAL, directory + " is a file: name a directory");
     }
     try (CertificateAuthority ca = options.open()) {
+      if (all) {
+        options.warnIfIncomplete(ca);
+      }
       OcspFolder folder = new OcspFolder(ca, options.key(), directory, files);
       OcspFolder.Result result =
           folder.renew(all ? folder.due(lifetime) : certificates(ca), lifetime, signing::run);

@@ -5,6 +5,7 @@ import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.internal.Drafts;
+import io.countersign.client.ca.internal.Searches;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -34,6 +35,14 @@ final class CaOptions {
 
   CertificateAuthority open() throws IOException, InterruptedException {
     return CertificateAuthority.open(ring.existing().clientConfig(), key);
+  }
+
+  /** Warns if the CA database lacks what the devices know, and returns the warnings. */
+  List<String> warnIfIncomplete(CertificateAuthority ca) throws InterruptedException {
+    List<String> warnings =
+        Searches.of(ca).compared().map(known -> known.warnings(key)).orElse(List.of());
+    warnings.forEach(text -> Console.say("warning: " + text));
+    return warnings;
   }
 
   /** Returns advice for a root key of a ring of people, if a device's folder yields its share. */

@@ -105,6 +105,7 @@ final class CaRevokeCommand implements Callable<Integer> {
     }
     CertificateSearch wanted = search.search(output.isSsh(), options);
     try (CertificateAuthority ca = options.open()) {
+      options.warnIfIncomplete(ca);
       List<BigInteger> found =
           wanted.toRevoke(Searches.of(ca).inventory(), Instant.now(), Console::say);
       return output.sign(

@@ -1,0 +1,96 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.internal.assessment.AuthorityFacts.Authority;
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.protocol.internal.inventory.CopyStanding;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The rules for the devices' copies of an authority's certificates. */
+final class CopyFindings {
+  private CopyFindings() {}
+
+  static Optional<Finding> rebuilding(Authority one) {
+    return copies(one)
+        .doubt()
+        .filter(text -> !copies(one).rebuilding().isEmpty())
+        .map(
+            text ->
+                Finding.of(
+                    "ca-database-rebuilding",
+                    AuthorityFindings.subject(one.key()),
+                    State.UNKNOWN,
+                    text + "; searches are incomplete until that ends"));
+  }
+
+  static Optional<Finding> unread(Authority one) {
+    return copies(one)
+        .doubt()
+        .filter(text -> copies(one).rebuilding().isEmpty())
+        .map(
+            text ->
+                Finding.of(
+                    "ca-copies-unread", AuthorityFindings.subject(one.key()), State.UNKNOWN, text));
+  }
+
+  static Optional<Finding> chainLost(Authority one) {
+    return named(copies(one).chainAt())
+        .map(
+            devices ->
+                new Finding(
+                    "ca-database-lost",
+                    AuthorityFindings.subject(one.key()),
+                    State.NEEDS_STEP,
+                    "the CA database has lost its certificate, and too few devices have a copy ("
+                        + devices
+                        + ")",
+                    importing(one.key())));
+  }
+
+  static List<Step> importing(String key) {
+    return List.of(
+        Step.byHand("put a published copy of its certificate and its issuers' into CHAIN"),
+        Step.run("ca", "import", "CHAIN", "--key", key));
+  }
+
+  static List<Finding> unkept(Authority one) {
+    if (one.chain().isEmpty() && !one.terms().isSshOnly()) {
+      return List.of();
+    }
+    String subject = AuthorityFindings.subject(one.key());
+    return Stream.of(
+            named(copies(one).earlier())
+                .map(
+                    devices ->
+                        Finding.of(
+                            "ca-copies-unsupported",
+                            subject,
+                            State.ADVICE,
+                            "devices of an earlier release keep no copies of its certificates, so a restored coordinator may lack some unnoticed",
+                            Step.byHand("upgrade " + devices))),
+            named(copies(one).failing())
+                .map(
+                    devices ->
+                        Finding.of(
+                            "ca-copies-failing",
+                            subject,
+                            State.ADVICE,
+                            devices + " cannot keep copies of its certificates",
+                            Step.byHand(
+                                "there, free 256 MiB and let the node write to its directory ca-copies; delete a file in it that has reached 4 GiB"))))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private static Optional<String> named(List<String> devices) {
+    return devices.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", devices));
+  }
+
+  private static CopyStanding copies(Authority one) {
+    return one.compared()
+        .flatMap(Observed::value)
+        .map(AuthorityFacts.Compared::copies)
+        .orElse(CopyStanding.NONE);
+  }
+}

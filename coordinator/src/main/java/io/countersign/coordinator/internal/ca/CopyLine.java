@@ -1,0 +1,69 @@
+package io.countersign.coordinator.internal.ca;
+
+import io.countersign.protocol.internal.inventory.CertificateType;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Base64;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * One line of a device's copies. The name comes last, so that a torn line names no entry.
+ *
+ * @param name {@code TYPE-NAME.} for a certificate, and {@code chain-TIME-HASH.} for a chain
+ */
+record CopyLine(String name, Octets value) {
+  private static final Pattern CERTIFICATE =
+      Pattern.compile("(x509|ssh)-" + CaStorage.NAME + "\\.");
+  private static final Pattern CHAIN = Pattern.compile("chain-[0-9]{18}-[0-9a-f]{64}\\.");
+
+  /** Interned, because the comparisons with all devices hold the same names. */
+  static String nameOf(CertificateType type, String entry) {
+    return (type.label() + "-" + entry + ".").intern();
+  }
+
+  static CopyLine ofChain(long time, Octets chain) {
+    return new CopyLine(
+        String.format(Locale.ROOT, "chain-%018d-%s.", time, chain.sha256().hex()), chain);
+  }
+
+  static boolean isCertificate(String name) {
+    return CERTIFICATE.matcher(name).matches();
+  }
+
+  static boolean isChain(String name) {
+    return CHAIN.matcher(name).matches();
+  }
+
+  static CertificateType typeOf(String name) {
+    return name.startsWith("ssh-") ? CertificateType.SSH : CertificateType.X509;
+  }
+
+  static String entryOf(String name) {
+    return name.substring(name.indexOf('-') + 1, name.length() - 1);
+  }
+
+  /** Returns when a chain was stored. */
+  long time() {
+    return Long.parseLong(name.substring(name.indexOf('-') + 1, name.lastIndexOf('-')));
+  }
+
+  static Optional<CopyLine> parse(String line) {
+    int space = line.indexOf(' ');
+    try {
+      return space < 0
+          ? Optional.empty()
+          : Optional.of(
+              new CopyLine(
+                  line.substring(space + 1),
+                  Octets.of(Base64.getDecoder().decode(line.substring(0, space)))));
+    } catch (IllegalArgumentException damaged) {
+      return Optional.empty();
+    }
+  }
+
+  /** The first line feed ends a torn line. */
+  String text() {
+    return "\n" + Base64.getEncoder().encodeToString(value.toByteArray()) + " " + name + "\n";
+  }
+}

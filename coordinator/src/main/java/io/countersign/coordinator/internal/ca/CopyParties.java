@@ -1,0 +1,26 @@
+package io.countersign.coordinator.internal.ca;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.DeviceProtocol.CopiesKept;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
+
+/** What a {@link CopyExchange} works with. */
+interface CopyParties {
+  CompletionStage<CopiesKept> call(String device, LongFunction<DeviceProtocol> message);
+
+  <T> CompletionStage<T> lookUp(CaService.Work<T> work);
+
+  /** As {@link #lookUp}, for work that takes long. */
+  <T> CompletionStage<T> search(CaService.Work<T> work);
+
+  <T> CompletionStage<T> write(CaService.Work<T> work);
+
+  /** Logs that a chain is about to be stored. It blocks. */
+  void auditChain(Ring.KeySet key, KeyChain chain, String from) throws IOException;
+
+  void after(Duration pause, Runnable task);
+}

@@ -1,0 +1,37 @@
+package io.countersign.protocol.internal.inventory;
+
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * How a key's part of the CA database compares with the devices' copies. The lists name devices.
+ *
+ * @param rebuilding those that have returned a lost certificate, and are not read to the end yet
+ * @param unread those whose copies were not compared; empty while the others suffice
+ * @param earlier those of a release that keeps no copies
+ * @param failing those that cannot store or read copies
+ * @param chainAt those that have a chain while the database has none
+ */
+public record CopyStanding(
+    List<String> rebuilding,
+    List<String> unread,
+    List<String> earlier,
+    List<String> failing,
+    List<String> chainAt) {
+  public static final CopyStanding NONE =
+      new CopyStanding(List.of(), List.of(), List.of(), List.of(), List.of());
+
+  /** Says why the database may lack certificates; empty if nothing suggests it. */
+  public Optional<String> doubt() {
+    if (!rebuilding.isEmpty()) {
+      return Optional.of(
+          "the CA database has lost certificates, and is taking them back from "
+              + String.join(", ", rebuilding));
+    }
+    return unread.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the CA database may lack certificates, because it is not yet compared with "
+                + String.join(", ", unread));
+  }
+}
