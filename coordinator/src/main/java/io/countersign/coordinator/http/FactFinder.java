@@ -7,12 +7,15 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts;
+import io.countersign.coordinator.internal.assessment.DatabaseView;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.IssuerFindings;
+import io.countersign.coordinator.internal.assessment.Observed;
 import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.ca.AuthoritySurvey;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.custody.RecordProgress;
+import io.countersign.coordinator.internal.health.DatabaseWatch;
 import io.countersign.coordinator.internal.retention.ArchiveWatch;
 import io.countersign.coordinator.internal.retention.ArchivingView;
 import io.countersign.coordinator.internal.status.IssuerWatch;
@@ -65,7 +68,8 @@ record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens, Callers call
         noting(unread, "access tokens", tokens.of(requester), List.of());
     Ring ring = setup.ring().snapshot();
     CompletionStage<AuthorityFacts> authorities =
-        AuthoritySurvey.of(CaService.get(asker.system()), ring);
+        AuthoritySurvey.of(CaService.get(asker.system()), ring)
+            .thenCombine(database().thenApply(Observed::of), AuthorityFacts::with);
     List<IssuerFindings.Issuer> issuers =
         IssuerWatch.get(asker.system()).issuers(IssuerFindings.identities(ring));
     CompletableFuture<List<String>> receipts =
@@ -130,6 +134,10 @@ record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens, Callers call
               }
               return found.orElse(instead);
             });
+  }
+
+  CompletionStage<DatabaseView> database() {
+    return DatabaseWatch.get(asker.system()).view();
   }
 
   ArchivingView archiving() {

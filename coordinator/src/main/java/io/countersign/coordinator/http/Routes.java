@@ -345,6 +345,7 @@ final class Routes {
         path("metrics", () -> onGet(() -> metrics.answer(requester))),
         path("health", () -> onGet(() -> health(requester))),
         path("signs", () -> onGet(() -> facts.signs().thenApply(Routes::ok))),
+        path("database", () -> onGet(() -> facts.database().thenApply(Routes::ok))),
         path("archiving", () -> get(() -> complete(ok(facts.archiving())))),
         path("certificates", () -> get(() -> complete(ok(CertificateView.of(ring))))),
         path("openapi.json", () -> get(() -> complete(description))));

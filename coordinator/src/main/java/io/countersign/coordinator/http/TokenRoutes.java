@@ -50,6 +50,7 @@ final class TokenRoutes {
           "metrics",
           "health",
           "archiving",
+          "database",
           "openapi.json");
 
   private static final int DAYS_MOST = 366;

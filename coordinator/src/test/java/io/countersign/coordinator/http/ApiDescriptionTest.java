@@ -146,6 +146,7 @@ class ApiDescriptionTest {
     calls.put("locks", () -> api.send("/v1/locks", "", ""));
     calls.put("metrics", () -> api.send("/v1/metrics", "", ""));
     calls.put("signs", () -> api.send("/v1/signs", "", ""));
+    calls.put("database", () -> api.send("/v1/database", "", ""));
     calls.put("archiving", () -> api.send("/v1/archiving", "", ""));
     calls.put("health", () -> api.send("/v1/health", "", ""));
     calls.put("description", () -> api.send("/v1/openapi.json", "", ""));

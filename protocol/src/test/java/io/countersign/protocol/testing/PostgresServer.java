@@ -44,12 +44,40 @@ public final class PostgresServer implements AutoCloseable {
       PostgresServer made = new PostgresServer(binaries.orElseThrow(), folder, freePort());
       made.tool("initdb", "-D", made.data(), "-U", USER, "-A", "trust", "-E", "UTF8", "--locale=C");
       made.createCertificate();
-      String options = "-p %d -k %s -c fsync=off -c ssl=on".formatted(made.port, folder);
-      made.tool("pg_ctl", "-D", made.data(), "-l", folder + "/log", "-w", "-o", options, "start");
+      made.serve();
       return made;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Starts a streaming replica with the same certificate. */
+  public PostgresServer replica() throws IOException {
+    Path other = Files.createTempDirectory("countersign-postgres");
+    if (isRoot()) {
+      run(List.of("chown", USER, other.toString()));
+    }
+    PostgresServer made = new PostgresServer(binaries, other, freePort());
+    tool(
+        "pg_basebackup",
+        "-D",
+        made.data(),
+        "-h127.0.0.1",
+        "-p" + port,
+        "-U" + USER,
+        "-RN",
+        "-cfast");
+    made.serve();
+    return made;
+  }
+
+  public String address() {
+    return "127.0.0.1:" + port;
+  }
+
+  private void serve() {
+    String options = "-p %d -k %s -c fsync=off -c ssl=on".formatted(port, folder);
+    tool("pg_ctl", "-D", data(), "-l", folder + "/log", "-w", "-o", options, "start");
   }
 
   private void createCertificate() {

@@ -26,9 +26,19 @@ import org.bouncycastle.asn1.x509.TBSCertList;
  * The known state of a ring's X.509 and OpenSSH authorities.
  *
  * @param databaseFails true if the coordinator knows that it cannot read the CA database
+ * @param servers those of PostgreSQL, if that holds the CA database and the journal
  */
-public record AuthorityFacts(List<Authority> authorities, boolean databaseFails) {
+public record AuthorityFacts(
+    List<Authority> authorities, boolean databaseFails, Observed<DatabaseView> servers) {
   public static final AuthorityFacts NONE = new AuthorityFacts(List.of(), false);
+
+  public AuthorityFacts(List<Authority> authorities, boolean databaseFails) {
+    this(authorities, databaseFails, Observed.of(DatabaseView.NONE));
+  }
+
+  public AuthorityFacts with(Observed<DatabaseView> found) {
+    return new AuthorityFacts(authorities, databaseFails, found);
+  }
 
   /** Returns the keys that sign certificates or CRLs. */
   public static List<Ring.KeySet> keys(Ring ring) {

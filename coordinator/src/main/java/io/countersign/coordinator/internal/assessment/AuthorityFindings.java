@@ -20,6 +20,7 @@ public final class AuthorityFindings {
   public static List<Finding> of(AuthorityFacts facts, Instant now) {
     List<Finding> all = new ArrayList<>();
     database(facts).ifPresent(all::add);
+    all.addAll(DatabaseFindings.of(facts.servers(), now));
     all.addAll(ChainFindings.of(facts.authorities(), now));
     for (Authority one : facts.authorities()) {
       // Until the database has caught up, the devices refuse any other cure for the CRL.

@@ -17,6 +17,7 @@ import io.countersign.coordinator.internal.assessment.AuthorityFacts.Crl;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Served;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Stored;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Terms;
+import io.countersign.coordinator.internal.assessment.DatabaseView;
 import io.countersign.coordinator.internal.assessment.Observed;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
@@ -64,6 +65,26 @@ public final class AuthoritySurvey {
 
   /** Returns all facts about all authorities. */
   public AuthorityFacts all() throws InterruptedException {
+    try (Inquiries inquiries = new Inquiries(timeout)) {
+      Future<Observed<DatabaseView>> servers = inquiries.start(this::servers);
+      return authorities().with(inquiries.answer(servers));
+    }
+  }
+
+  private Observed<DatabaseView> servers() throws InterruptedException {
+    try {
+      return Observed.of(
+          Json.readIgnoringUnknown(
+              "api", api.get("/v1/database", Duration.ZERO), DatabaseView.class));
+    } catch (ClientException e) {
+      if (e.status() == NOT_FOUND) {
+        return Observed.of(DatabaseView.NONE); // From a coordinator of release 0.4.0.
+      }
+      throw e;
+    }
+  }
+
+  private AuthorityFacts authorities() throws InterruptedException {
     return collect(
         (inquiries, terms) ->
             new Asked(

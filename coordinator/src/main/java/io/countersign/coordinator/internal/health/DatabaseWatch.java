@@ -1,0 +1,69 @@
+package io.countersign.coordinator.internal.health;
+
+import akka.actor.AbstractExtensionId;
+import akka.actor.ClassicActorSystemProvider;
+import akka.actor.ExtendedActorSystem;
+import akka.actor.Extension;
+import io.countersign.coordinator.internal.assessment.DatabaseView;
+import io.countersign.coordinator.internal.assessment.DatabaseView.Member;
+import io.countersign.coordinator.journal.internal.CaStorageSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Looks at the servers of a coordinator's database when asked, but not often. Thread-safe. */
+public final class DatabaseWatch implements Extension {
+  private static final Id ID = new Id();
+  private static final Duration FRESH = Duration.ofSeconds(10);
+
+  /** Less than a survey waits. */
+  private static final long SECONDS = 3;
+
+  private final List<DatabaseProbe> probes;
+  private CompletionStage<DatabaseView> last = CompletableFuture.completedFuture(DatabaseView.NONE);
+  private long due = System.nanoTime();
+
+  private DatabaseWatch(Map<String, String> settings) {
+    String url = settings.get("url");
+    this.probes =
+        url == null
+            ? List.of()
+            : DatabaseProbe.of(
+                url, settings.getOrDefault("user", ""), settings.getOrDefault("password", ""));
+  }
+
+  public static DatabaseWatch get(ClassicActorSystemProvider system) {
+    return ID.get(system.classicSystem());
+  }
+
+  /** Returns a stage that never fails. */
+  public synchronized CompletionStage<DatabaseView> view() {
+    if (System.nanoTime() - due >= 0) {
+      due = System.nanoTime() + FRESH.toNanos();
+      List<CompletableFuture<Member>> all = probes.stream().map(DatabaseWatch::look).toList();
+      last =
+          CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
+              .thenApply(
+                  done -> new DatabaseView(all.stream().map(CompletableFuture::join).toList()));
+    }
+    return last;
+  }
+
+  private static CompletableFuture<Member> look(DatabaseProbe probe) {
+    CompletableFuture<Member> found = new CompletableFuture<>();
+    Thread thread = new Thread(() -> found.complete(probe.look()), "database-probe");
+    thread.setDaemon(true);
+    thread.start();
+    return found.completeOnTimeout(probe.late(), SECONDS, TimeUnit.SECONDS);
+  }
+
+  private static final class Id extends AbstractExtensionId<DatabaseWatch> {
+    @Override
+    public DatabaseWatch createExtension(ExtendedActorSystem system) {
+      return new DatabaseWatch(CaStorageSettings.of(system));
+    }
+  }
+}
