@@ -243,7 +243,7 @@ class CaDatabaseTest {
     database = new CaDatabase(target, folder, InstantSource.fixed(NOW));
     assertThat(database.certificates(KEY, "", 9).certificates()).isEmpty();
 
-    assertThat(new FileCaStorage(folder).moveTo(target)).isEqualTo(3);
+    assertThat(new FileCaStorage(folder).moveTo(target)).isEqualTo(4);
     assertThat(new FileCaStorage(folder).moveTo(target)).isZero();
     database.inventory().imported();
     assertThat(database.certificates(KEY, "", 9).certificates()).hasSize(1);
