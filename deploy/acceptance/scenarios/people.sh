@@ -6,7 +6,7 @@
 steps=(
   cards ceremony approving ca batches unlocking rules held-cards delegation console pipeline accounts
   lost-card leaver added-device refresh restored-devices lost-coordinator
-  years-later tarball java-program
+  years-later tarball java-program lost-requester
 )
 people=$work/people
 

@@ -1,0 +1,10 @@
+# shellcheck shell=bash disable=SC2154
+# The only requester loses its files. One command with Fay's card brings it back, and a copy from before is told that it is old.
+tells 0 '' cs ring upgrade --wait 0 || finished ring upgrade
+mkdir -p old/rings/team
+mv "$COUNTERSIGN_HOME/rings/team/client" old/rings/team
+says 1 'countersign node replace --local --card CARD' cs status
+says 0 'ring team' at fay status
+says 0 'the ring accepts it' at fay doctor
+approved node replace operator --local --card "$(card_of fay)" --pin-file "$people/fay.pin" --connection "$people/ring.connection"
+says 2 'requester operator.*old copy' cs status --home old
