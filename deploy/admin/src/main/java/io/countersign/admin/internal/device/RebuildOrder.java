@@ -11,6 +11,7 @@ import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.admin.internal.party.PartyChanges;
 import io.countersign.admin.internal.party.RebuildRequest;
 import io.countersign.admin.internal.policy.Names;
+import io.countersign.admin.internal.session.Proposer;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
@@ -52,9 +53,17 @@ public final class RebuildOrder {
    * in this home accept that one as an interim coordinator.
    */
   public static RebuildOrder confirm(
-      Path file, WordsCheck words, Path home, RingFolder folder, Listener listener)
+      Path file,
+      WordsCheck words,
+      Path home,
+      RingFolder folder,
+      Optional<Proposer> proposer,
+      Listener listener)
       throws IOException, InterruptedException {
-    try (Session session = Session.uncached(folder, listener)) {
+    try (Session session =
+        proposer.isPresent()
+            ? Session.of(proposer.get(), listener)
+            : Session.uncached(folder, listener)) {
       boolean served = isServed(session);
       Ring ring = session.ring();
       RebuildRequest request = RebuildRequest.read(file, ring);

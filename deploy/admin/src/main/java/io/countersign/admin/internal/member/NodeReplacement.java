@@ -54,12 +54,7 @@ public record NodeReplacement(String file, NodeSettings settings, boolean force)
   private JoinRequest localRequest(RingUpdater updater, Path home) throws IOException {
     RingRecord.PartyEntry old = PartyChanges.replaceable(updater.ring(), file);
     Role role = Role.ofLabel(old.role());
-    if (role == Role.REQUESTER) {
-      throw new AdminException(
-          Reason.LOCAL,
-          "a requester has its own home: run 'countersign node new' there, and give its join"
-              + " request");
-    }
+
     settings.check(updater.ring());
     if (Files.notExists(updater.folder().node(file).config())) {
       settings.requireComplete(role, updater.ring().inForce(Role.COORDINATOR).size());

@@ -83,7 +83,8 @@ public final class ReplaceNodeCommand implements Callable<Integer> {
             Path.of(file),
             handover.settings(options).words(),
             options.home(),
-            options.existing(),
+            change.folder(options),
+            change.settings(options).proposer(),
             Console::say);
     try (RingUpdater updater = change.open(options)) {
       Ring ring = updater.ring();
