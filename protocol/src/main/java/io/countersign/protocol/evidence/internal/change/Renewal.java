@@ -4,9 +4,8 @@ import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.evidence.internal.request.RenewalRequests;
 import java.security.cert.X509Certificate;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -22,7 +21,6 @@ import java.util.stream.IntStream;
  * that only if it has voted for the same record before.
  */
 public final class Renewal {
-  private static final Pattern NAME = Pattern.compile("renewal-[0-9]+-of-.+");
 
   private static final String RESUMED = " (an earlier change, resumed)";
 
@@ -56,7 +54,7 @@ public final class Renewal {
 
   /** Tells whether a request for this key and of this name declares itself a renewal. */
   public static boolean isDeclared(String key, String name) {
-    return key.equals(RingRecord.SWA) && NAME.matcher(name).matches();
+    return RenewalRequests.isDeclared(key, name);
   }
 
   /** Tells whether a request declares itself a renewal. */
@@ -66,8 +64,7 @@ public final class Renewal {
 
   /** Tells whether expired cards count for a request. */
   public static boolean admitsExpired(SigningRequest request) {
-    return isDeclared(request)
-        || (request.key().equals(RingRecord.SWA) && RequestKind.of(request) == RequestKind.UNLOCK);
+    return RenewalRequests.admitsExpired(request);
   }
 
   /** Tells by a request's key and name alone whether expired cards may see it. */

@@ -10,9 +10,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.form.Feature;
-import io.countersign.protocol.internal.member.MemberCertificate;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -71,7 +69,7 @@ public final class CardRequests {
 
   /** Returns true if a card lasts as long as its request. An expired one may ask for a renewal. */
   public static boolean lasts(Ring.Agent card, SigningRequest request) {
-    return request.notAfter() <= card.notAfter() || Renewal.admitsExpired(request);
+    return request.notAfter() <= card.notAfter() || RenewalRequests.admitsExpired(request);
   }
 
   /** Returns true if the card with this serial may sign for a requester now. */
@@ -119,7 +117,9 @@ public final class CardRequests {
                             .formatted(request.requester())));
     signed.jws().verify(ALGORITHM, card.serial(), card::verify, "request:signature");
     if (card.name().equals(request.requester())) {
-      if (!FOR_CHANGES.contains(request.purpose()) && !MemberCertificate.isRequested(request)) {
+      boolean certifiesMember =
+          request.key().equals(RingRecord.SWA) && RequestKind.of(request) == RequestKind.X509;
+      if (!FOR_CHANGES.contains(request.purpose()) && !certifiesMember) {
         throw new EvidenceException(
             "request:rights", "a card only proposes changes: ask as a requester");
       }
