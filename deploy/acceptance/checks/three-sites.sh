@@ -62,6 +62,10 @@ units() {
   done
   # shellcheck disable=SC2016 # For the host.
   on fra 'grep -q "^VmLck:.*[1-9]" /proc/$(systemctl show --property MainPID --value countersign@fra)/status' || fail "the device has locked no memory"
+  until_true 120 on fra 'countersign doctor'
+  on fra 'systemctl disable countersign@fra-pulse' 2>/dev/null
+  on fra '! countersign doctor >found && grep -q "enable --now countersign@fra-pulse" found' || fail "doctor misses a disabled unit"
+  on fra 'systemctl enable --now countersign@fra-pulse' 2>/dev/null
 }
 active_units() { on "$1" "systemctl list-units --state active --plain --no-legend 'countersign*'" | wc -l; }
 
