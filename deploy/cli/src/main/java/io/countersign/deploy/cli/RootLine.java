@@ -9,7 +9,9 @@ import io.countersign.admin.internal.site.UnprivilegedRun.Use;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
+import io.countersign.deploy.cli.internal.terminal.RelayedProcess;
 import io.countersign.deploy.local.internal.SystemPlace;
+import io.countersign.protocol.evidence.Name;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,6 +23,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
@@ -114,7 +118,7 @@ final class RootLine {
       if (name.equals("doctor")) {
         run.export(UnitReport.VARIABLE, UnitReport.ofHost(place.home()).text());
       }
-      exit = run.run(arguments(run));
+      exit = run.run(arguments(run), RelayedProcess::run);
     }
     List<String> ready = new ArrayList<>();
     SiteHome.installed(place.home())
@@ -140,11 +144,16 @@ final class RootLine {
       boolean isPath =
           List.of(argument.auxiliaryTypes()).contains(Path.class)
               || argument.paramLabel().matches(".*(FILE|DIR|CARD|JOIN).*");
-      for (String value : isPath ? argument.originalStringValues() : List.<String>of()) {
+      for (String value : argument.stringValues()) {
         String file =
             argument.paramLabel().contains("=") ? value.substring(value.indexOf('=') + 1) : value;
-        boolean mayBeNoFile = argument.paramLabel().contains("|") && !Files.exists(Path.of(file));
-        if (!mayBeNoFile && !file.matches("-?|(pkcs11|https?):.*") && !lent.containsKey(file)) {
+        // Some values are either a member's name or a file.
+        boolean isFile =
+            (isPath && !argument.paramLabel().contains("|"))
+                || ((isPath || !Name.isValid(file))
+                    && !argument.paramLabel().equals("TEXT")
+                    && Files.isRegularFile(Path.of(file)));
+        if (isFile && !file.matches("-?|(pkcs11|https?):.*") && !lent.containsKey(file)) {
           lent.put(
               file,
               run.lend(
@@ -156,9 +165,15 @@ final class RootLine {
   }
 
   private static String replaced(String word, Map<String, String> lent) {
+    if (lent.containsKey(word)) {
+      return lent.get(word);
+    }
     int value = word.indexOf('=') + 1;
-    return lent.getOrDefault(
-        word, value == 0 ? word : word.substring(0, value) + replaced(word.substring(value), lent));
+    return value > 0
+        ? word.substring(0, value) + replaced(word.substring(value), lent)
+        : Stream.of(word.split(",", -1))
+            .map(one -> lent.getOrDefault(one, one))
+            .collect(Collectors.joining(","));
   }
 
   private Use use(String option) {

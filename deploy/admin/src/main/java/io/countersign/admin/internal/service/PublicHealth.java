@@ -48,7 +48,8 @@ public final class PublicHealth {
     if (status.ready()) {
       return Optional.empty();
     }
-    String text = "is %s (%s)".formatted(status.state(), status.reason());
+    // The reason ends with a cure that needs a requester.
+    String text = status.reason().replaceFirst(": run '.*", "");
     boolean sealed = status.state().contains("seal") && !status.state().equals("unsealed");
     Step act =
         Step.run("service", sealed ? "unseal" : "status", "--node", name, "--trust", name + ".pem")

@@ -33,6 +33,14 @@ public final class UnprivilegedRun implements Closeable {
     KEEP
   }
 
+  /**
+   * Runs a process, shows its output without the prefix {@code hidden}, and returns its exit code.
+   */
+  public interface Launcher {
+    int run(List<String> command, Path directory, Map<String, String> environment, String hidden)
+        throws IOException, InterruptedException;
+  }
+
   private static final Pattern PASSED_ON =
       Pattern.compile(
           "LANG|LC_[A-Z]+|TZ|TERM|PATH|NO_COLOR|CREDENTIALS_DIRECTORY|COUNTERSIGN_.*|(?i:.*_proxy)");
@@ -100,7 +108,8 @@ public final class UnprivilegedRun implements Closeable {
   }
 
   /** Runs {@code countersign} to its end, delivers what it wrote, and returns its exit code. */
-  public int run(List<String> arguments) throws IOException, InterruptedException {
+  public int run(List<String> arguments, Launcher launcher)
+      throws IOException, InterruptedException {
     for (Map.Entry<String, String> one : System.getenv().entrySet()) {
       String name = one.getKey();
       String value = one.getValue();
@@ -128,7 +137,7 @@ public final class UnprivilegedRun implements Closeable {
     List<String> command = new ArrayList<>(place.dropping());
     command.add("--");
     command.addAll(JavaCommand.brief(HEAP_MIB, arguments));
-    int exit = RelayedProcess.run(command, directory, environment, files.prefix());
+    int exit = launcher.run(command, directory, environment, files.prefix());
     deliver(arguments.contains("--force"));
     return exit;
   }

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.ring;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.session.Proposer;
+import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.ProposerOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -56,7 +57,10 @@ public final class DoctorCommand implements Callable<Integer> {
           Json.read("diagnosis", Json.write(whole), ObjectNode.class)
               .putPOJO("findings", found.findings()));
     } else {
-      Console.print(whole.subject() + ": " + word(whole));
+      boolean open =
+          exit(whole.verdict()) == ExitCode.DONE
+              && found.findings().stream().anyMatch(one -> one.state() == Finding.State.UNKNOWN);
+      Console.print(whole.subject() + ": " + (open ? "not fully checked" : word(whole)));
       List<String> lines = lines(found.machine(), all);
       lines.subList(1, lines.size()).forEach(Console::print);
       found.findings().forEach(one -> FindingText.lines(one).forEach(Console::print));

@@ -1,4 +1,4 @@
-package io.countersign.admin.internal.site;
+package io.countersign.deploy.cli.internal.terminal;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,7 +14,7 @@ import java.util.Map;
  * Runs a less trusted process in this one's place. It never holds the caller's terminal: for its
  * prompts it gets one of its own.
  */
-final class RelayedProcess {
+public final class RelayedProcess {
   /** A descendant may keep a pipe open for ever. */
   private static final long DRAIN_MILLIS = 60_000;
 
@@ -24,7 +24,7 @@ final class RelayedProcess {
    * @param hidden a prefix of paths that is removed from the output
    */
   @SuppressWarnings("SystemOut")
-  static int run(
+  public static int run(
       List<String> command, Path directory, Map<String, String> environment, String hidden)
       throws IOException, InterruptedException {
     boolean typed = isTerminal(0);
@@ -80,7 +80,7 @@ final class RelayedProcess {
   }
 
   /** Passes bytes on as they come, except those that are or may become {@code hidden}. */
-  static void relay(InputStream in, OutputStream out, String hidden) throws IOException {
+  private static void relay(InputStream in, OutputStream out, String hidden) throws IOException {
     byte[] buffer = new byte[8192];
     String held = "";
     for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
