@@ -80,10 +80,12 @@ public final class RequesterFiles {
         return lost(
             folder, "there is none in " + folder.path(), "this machine is to replace a lost one");
       }
-      boolean wasHere =
-          Files.exists(directory(folder)) || (folder.exists() && folder.nodeNames().isEmpty());
-      return wasHere
-          ? lost(folder, "its files are gone from " + directory(folder), "")
+      boolean wasHere = Files.exists(directory(folder));
+      return wasHere || folder.nodeNames().isEmpty()
+          ? lost(
+              folder,
+              "its files are missing from " + directory(folder),
+              wasHere ? "" : "it was on this machine")
           : Optional.empty();
     }
     Optional<String> damage = damage(folder);
