@@ -51,6 +51,20 @@ eventually cs doctor
 says 0 'nothing needed changing' cs backup amber -o renewed
 has said 'amber is in'
 
+# The requester gives lost receipts back to the coordinator. Without any, a copy is unconfirmed.
+receipts=$nodes/coordinator/journal/ca/receipts
+rm -r "$receipts"
+says 0 '^backups *current' cs status
+rm -r "$receipts" "$nodes/../backup-receipts"
+says 0 '^backups *unconfirmed' cs status
+must cs backup verify renewed/amber-*
+cure backup-unconfirmed -o renewed
+# The record comes after its command has ended.
+says '[45]' request cs backup coordinator --custodians north,south -o late --wait 0
+finds change-unfinished "change 'backup coordinator'"
+cure change-unfinished
+must cs backup verify late/coordinator-*
+
 # A custodian who is a person of the ring gets a new card.
 must cs member add "$people/west.enrol" --device amber --no-key --accept-enrolments
 rm "$people/west.card"

@@ -5,6 +5,7 @@ import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.ChangeSettings;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.coordinator.internal.assessment.Cures;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
@@ -53,6 +54,13 @@ public final class Backups {
       List<Sealer.Sealed> sealed = new ArrayList<>();
       List<String> elsewhere = new ArrayList<>();
       updater.whenActive(() -> seal(updater, sealer, copies, sealed, elsewhere));
+      updater
+          .laterSteps()
+          .neededOnlyIf(
+              copies.stream()
+                  .anyMatch(
+                      copy ->
+                          Parties.isHere(folder, Parties.require(updater.ring(), copy.party()))));
       ChangeResult change =
           updater.apply(
               ring -> {
@@ -88,8 +96,16 @@ public final class Backups {
       } else {
         elsewhere.add(copy.party());
         updater.progress(
-            "no backup of %s exists yet; on its machine, run: countersign backup seal %s --ring %s --copy %s"
-                .formatted(copy.party(), copy.party(), updater.ring().name(), copy.id()));
+            "no backup of %s exists yet; on its machine, run: %s --copy %s"
+                .formatted(
+                    copy.party(),
+                    Cures.isInstalled(updater.ring(), copy.party())
+                        ? "sudo countersign backup seal " + copy.party()
+                        : "countersign backup seal "
+                            + copy.party()
+                            + " --ring "
+                            + updater.ring().name(),
+                    copy.id()));
       }
     }
     sealer.finish(sealed);
@@ -117,6 +133,11 @@ public final class Backups {
       views.add(receipts.judge(StandbyReport.judge(folder, ServiceStore.judge(folder, copy))));
     }
     return views;
+  }
+
+  /** Returns the name of the ring that a file claims to be of. */
+  public static String ringOf(Path file) throws IOException {
+    return BackupFile.read(file).header().ring();
   }
 
   /** Removes copies from the record. */

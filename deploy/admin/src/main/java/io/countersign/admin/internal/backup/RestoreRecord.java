@@ -59,6 +59,7 @@ public final class RestoreRecord {
       updater.report("refreshing", refreshed);
       if (refresh) {
         updater.whenActive(() -> followRefresh(updater, tickets, refreshed));
+        updater.laterSteps().neededOnlyIf(false);
       }
       ChangeResult result =
           updater.apply(

@@ -21,6 +21,7 @@ import java.util.Optional;
  * @param isNotLocal asks the admin key's usual quorums, even for a change within a local class
  * @param note the reason that every request of the change carries, or empty
  * @param proposer the administrator who asks; empty for this machine's requester
+ * @param command the command line that asks; empty for a program
  */
 public record ChangeSettings(
     Duration timeout,
@@ -28,7 +29,8 @@ public record ChangeSettings(
     boolean replacesPending,
     boolean isNotLocal,
     String note,
-    Optional<Proposer> proposer) {
+    Optional<Proposer> proposer,
+    Optional<Invocation> command) {
   private static final Duration SHORTEST = Duration.ofHours(1);
   private static final Duration FOR_PEOPLE = Duration.ofDays(4);
   private static final Duration LONGEST = Duration.ofSeconds(AdminDocument.MAX_VALIDITY_SECONDS);
@@ -39,7 +41,7 @@ public record ChangeSettings(
       boolean replacesPending,
       boolean isNotLocal,
       String note) {
-    this(timeout, validFor, replacesPending, isNotLocal, note, Optional.empty());
+    this(timeout, validFor, replacesPending, isNotLocal, note, Optional.empty(), Optional.empty());
   }
 
   public static ChangeSettings waiting(Duration timeout) {
@@ -47,11 +49,17 @@ public record ChangeSettings(
   }
 
   public ChangeSettings withNote(String text) {
-    return new ChangeSettings(timeout, validFor, replacesPending, isNotLocal, text, proposer);
+    return new ChangeSettings(
+        timeout, validFor, replacesPending, isNotLocal, text, proposer, command);
   }
 
   public ChangeSettings by(Optional<Proposer> other) {
-    return new ChangeSettings(timeout, validFor, replacesPending, isNotLocal, note, other);
+    return new ChangeSettings(timeout, validFor, replacesPending, isNotLocal, note, other, command);
+  }
+
+  public ChangeSettings typedAs(Optional<Invocation> typed) {
+    return new ChangeSettings(
+        timeout, validFor, replacesPending, isNotLocal, note, proposer, typed);
   }
 
   Session open(RingFolder folder, Listener listener) throws IOException, InterruptedException {

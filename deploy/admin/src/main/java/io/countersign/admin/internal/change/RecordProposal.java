@@ -142,7 +142,9 @@ final class RecordProposal {
       throws IOException, InterruptedException {
     RecordDraft draft =
         RecordDraft.of(ring(), content, consents, format.earliest(), Wire.MAX_CONTENT);
+    signatures.laterSteps().leadTo(content);
     if (draft.remaining() > 0) {
+      signatures.laterSteps().expect();
       progress(
           "this change is too large for one record: record %s and %s more have to be approved"
               .formatted(content.record().sequence(), draft.remaining()));

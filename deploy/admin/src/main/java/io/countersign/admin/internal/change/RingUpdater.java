@@ -78,7 +78,13 @@ public final class RingUpdater implements AutoCloseable {
     this.asked = asked;
     this.delivery = new RecordDelivery(session, folder);
     this.drafts = new Drafts(session.keys().records().path(), clock);
-    this.signatures = new Signatures(session, asked.timeout(), asked.note(), clock);
+    this.signatures =
+        new Signatures(
+            session,
+            new LaterSteps(session, folder, asked.command()),
+            asked.timeout(),
+            asked.note(),
+            clock);
     this.format = new RecordFormat(session, folder, drafts);
     this.proposal = new RecordProposal(session, asked, drafts, format, signatures, delivery);
   }
@@ -127,11 +133,17 @@ public final class RingUpdater implements AutoCloseable {
   /** Sets a step that runs once this requester has the record, before the wait for the nodes. */
   public void whenSigned(Step step) {
     whenSigned = step;
+    laterSteps().expect();
   }
 
   /** Sets a step that runs once the nodes have the record. It may ask for further signatures. */
   public void whenActive(Step step) {
     whenActive = step;
+    laterSteps().expect();
+  }
+
+  public LaterSteps laterSteps() {
+    return signatures.laterSteps();
   }
 
   /** Lets the change lose these keys for good. */
@@ -281,6 +293,7 @@ public final class RingUpdater implements AutoCloseable {
   public ChangeResult run(Step step) throws IOException, InterruptedException {
     try {
       step.run();
+      laterSteps().end(outcome);
       return result(outcome);
     } catch (Signatures.Unsigned e) {
       return result(e);

@@ -41,6 +41,7 @@ public final class Signatures {
   private static final Duration AGREEMENT = Duration.ofDays(14);
 
   private final Session session;
+  private final LaterSteps laterSteps;
   private final Duration timeout;
   private final String note;
   private final Clock clock;
@@ -71,8 +72,9 @@ public final class Signatures {
     }
   }
 
-  Signatures(Session session, Duration timeout, String note, Clock clock) {
+  Signatures(Session session, LaterSteps laterSteps, Duration timeout, String note, Clock clock) {
     this.session = session;
+    this.laterSteps = laterSteps;
     this.timeout = timeout;
     this.note = note;
     this.signedNote = note;
@@ -112,6 +114,10 @@ public final class Signatures {
             .allMatch(
                 node ->
                     node.getValue() >= Remarks.READERS || session.ring().revokes(node.getKey()));
+  }
+
+  LaterSteps laterSteps() {
+    return laterSteps;
   }
 
   /** Describes a request for a document of the admin key. */
@@ -191,6 +197,7 @@ public final class Signatures {
 
   private Octets obtain(PendingRequests.Spec spec, Duration wait)
       throws IOException, InterruptedException {
+    laterSteps.await(spec);
     Reply reply;
     try {
       reply = session.operation(spec).ask(wait, session.requestProgress());
@@ -198,6 +205,9 @@ public final class Signatures {
       throw ApiException.of(e);
     }
     if (!reply.isDone()) {
+      if (!reply.outcome().isUnfinished()) {
+        laterSteps.end(reply.outcome());
+      }
       throw new Unsigned(reply.outcome(), reply.id(), RequestOutcomes.sentence(reply, spec.name()));
     }
     obtained.add(spec);

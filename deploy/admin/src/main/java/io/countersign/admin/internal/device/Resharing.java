@@ -118,6 +118,11 @@ final class Resharing {
           }
           updater.report("removed", removed);
         });
+    boolean removes = leaving.stream().anyMatch(updater.folder().nodeNames()::contains);
+    updater.laterSteps().neededOnlyIf(removes || !joining.isEmpty());
+    if (removes) {
+      updater.laterSteps().tidies();
+    }
     return updater.apply(current -> order.change(), warnings, ordered);
   }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.backup.ReceiptExchange;
 import io.countersign.admin.internal.backup.StandbyReport;
+import io.countersign.admin.internal.change.UnfinishedChange;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.software.RunningBuilds;
@@ -78,7 +79,8 @@ public record RingStatus(
         delegations,
         facts.copies().stream().map(copy -> StandbyReport.judge(folder, copy)).toList(),
         running,
-        Assessment.of(facts).with(LocalFindings.of(folder)));
+        UnfinishedChange.addTo(Assessment.of(facts), folder, session.api())
+            .with(LocalFindings.of(folder)));
   }
 
   public ObjectNode json() {

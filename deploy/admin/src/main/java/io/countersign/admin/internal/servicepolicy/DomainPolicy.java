@@ -77,6 +77,7 @@ public record DomainPolicy(String domain, long serial, String sha256, String tex
     warnings.forEach(warning -> lines.add("WARNING: " + warning));
     updater.report("sha256", attachments(updater).put(wanted.bytes()));
     updater.whenActive(() -> awaitServices(updater, next));
+    updater.laterSteps().neededOnlyIf(false);
     return updater.apply(
         now -> RingChange.of(now).policy(edit -> edit.services(services -> services.with(next))),
         lines,

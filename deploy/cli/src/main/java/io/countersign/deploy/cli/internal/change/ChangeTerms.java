@@ -7,10 +7,14 @@ import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that say how a change is asked for, whoever asks. */
 public final class ChangeTerms {
+  @Spec private CommandSpec spec = CommandSpec.create();
+
   @Mixin private Confirmation confirmation = new Confirmation();
 
   @Mixin private NoteOption note = new NoteOption();
@@ -55,6 +59,7 @@ public final class ChangeTerms {
   }
 
   public ChangeSettings settings() {
-    return new ChangeSettings(wait, validFor, replacePending, notLocal, note.text());
+    return new ChangeSettings(wait, validFor, replacePending, notLocal, note.text())
+        .typedAs(TypedCommand.of(spec));
   }
 }

@@ -87,6 +87,7 @@ final class EnrolmentOptions {
             MemberCertificates.issue(updater, outputs);
           }
         });
+    updater.laterSteps().neededOnlyIf(!outputs.isEmpty());
     return cards.apply(updater, file -> confirm(file, answers));
   }
 

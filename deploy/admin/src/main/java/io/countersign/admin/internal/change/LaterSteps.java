@@ -1,0 +1,110 @@
+package io.countersign.admin.internal.change;
+
+import io.countersign.admin.internal.session.Session;
+import io.countersign.client.Outcome;
+import io.countersign.client.internal.PendingRequests;
+import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Keeps a command's {@link UnfinishedChange} for as long as it has steps left. The note is written
+ * before each wait, because the command may be killed.
+ */
+public final class LaterSteps {
+  private final Session session;
+  private final RingFolder folder;
+  private final Optional<Invocation> command;
+  private boolean followRecord;
+  private boolean tidies;
+  private List<String> joining = List.of();
+
+  LaterSteps(Session session, RingFolder folder, Optional<Invocation> command) {
+    this.session = session;
+    this.folder = folder;
+    this.command = command.filter(any -> Files.isDirectory(folder.path()));
+  }
+
+  /** Says that the change is not complete with its next record. */
+  void expect() {
+    followRecord = true;
+  }
+
+  /** Says that the steps set so far only wait and report, unless the condition holds. */
+  public void neededOnlyIf(boolean condition) {
+    followRecord &= condition;
+  }
+
+  /** Says that files are left to remove if the command stops waiting for the ring. */
+  public void tidies() {
+    tidies = true;
+  }
+
+  void leadTo(Configuration wanted) {
+    joining =
+        wanted.record().parties().stream()
+            .map(RingRecord.PartyEntry::name)
+            .filter(name -> session.ring().party(name).isEmpty())
+            .toList();
+  }
+
+  /** The coordinator applies a signed record by itself. Any other signature must be fetched. */
+  void await(PendingRequests.Spec spec) throws IOException {
+    if (command.isEmpty()) {
+      return;
+    }
+    if (!RecordProposal.namesOfNextRecord(session.ring()).contains(spec.name())) {
+      write(0, session.requests().of(spec).id().hex(), List.of(), /* onlyTidies= */ false);
+    } else if (followRecord) {
+      write(
+          session.ring().sequence() + 1,
+          spec.content().orElseThrow().sha256().hex(),
+          joining,
+          /* onlyTidies= */ false);
+    } else {
+      Files.deleteIfExists(file());
+    }
+  }
+
+  /** Notes that the steps have run, or that the change was refused. */
+  void end(Outcome outcome) throws IOException {
+    if (command.isEmpty() || !Files.exists(file())) {
+      return;
+    }
+    if (tidies && outcome.isUnfinished()) {
+      UnfinishedChange was = UnfinishedChange.read(file());
+      write(was.record(), was.awaited(), List.of(), /* onlyTidies= */ true);
+    } else {
+      Files.deleteIfExists(file());
+    }
+  }
+
+  private void write(long record, String awaited, List<String> added, boolean onlyTidies)
+      throws IOException {
+    UnfinishedChange note =
+        new UnfinishedChange(
+            command.orElseThrow(),
+            UnfinishedChange.nameOf(ProcessHandle.current()),
+            record,
+            awaited,
+            added,
+            onlyTidies);
+    PrivateFiles.folder(UnfinishedChange.directory(folder));
+    PrivateFiles.replace(file(), new String(Json.write(note), StandardCharsets.UTF_8));
+  }
+
+  private Path file() {
+    Octets subject = Octets.of(command.orElseThrow().subject().getBytes(StandardCharsets.UTF_8));
+    return UnfinishedChange.directory(folder)
+        .resolve(subject.sha256().hex().substring(0, 16) + ".json");
+  }
+}

@@ -1,0 +1,41 @@
+package io.countersign.deploy.cli.internal.change;
+
+import io.countersign.admin.internal.change.Invocation;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
+
+/** Recovers a command line for its repetition. */
+final class TypedCommand {
+  private TypedCommand() {}
+
+  /** Leaves out what suited only that run: its wait, and the cancelling of other changes. */
+  static Optional<Invocation> of(CommandSpec spec) {
+    CommandLine line = spec.commandLine();
+    if (line == null || line.getParseResult() == null) {
+      return Optional.empty();
+    }
+    ParseResult parsed = line.getParseResult();
+    List<String> words =
+        new ArrayList<>(line.getCommandSpec().root().commandLine().getParseResult().originalArgs());
+    int wait = words.indexOf("--wait");
+    if (wait >= 0 && wait + 1 < words.size()) {
+      words.subList(wait, wait + 2).clear();
+    }
+    words.removeIf(word -> word.startsWith("--wait=") || word.equals("--replace-pending"));
+    String subject =
+        Stream.concat(
+                Stream.of(line.getCommandSpec().qualifiedName().split(" ")).skip(1),
+                parsed.matchedPositionalsSet().stream()
+                    .flatMap(operand -> operand.originalStringValues().stream())
+                    .map(word -> word.substring(word.lastIndexOf('/') + 1)))
+            .collect(Collectors.joining(" "));
+    return Optional.of(new Invocation(subject, words, Path.of("").toAbsolutePath().toString()));
+  }
+}
