@@ -89,8 +89,8 @@ upgrade() {
 back_up_and_restore() {
   page_turn "$guides/back-up-and-restore.md"
   change 'countersign backup fra'
-  follow 'install -d'
   follow 'backup seal'
+  [ "$(status | jq -c '[.copies[].state] | unique')" = '["current"]' ] || fail "the site's receipts did not arrive"
   follow '>fra.tar'
   send fra fra.tar ada
   follow 'tar -xf fra.tar'
@@ -104,18 +104,15 @@ back_up_and_restore() {
   send ada restore.tar fra
   follow 'xf restore.tar'
   values[FINGERPRINT]=$(await 'node welcome' ada '[0-9a-f]{64}')
-  begin 'backup restore *' fra
-  finish 'backup restore *' fra 4
-  follow 'sudo cat'
+  begin 'backup restore backup/' fra
+  finish 'backup restore backup/' fra 4
   send fra restore.request ben cy
   follow 'backup release'
   send ben ben.piece fra
   send cy cy.piece fra
-  follow 'cy.piece /srv/backup'
   begin --piece fra
   finish --piece fra 4
   values[TICKETS]=$(await --piece fra 'backup restore confirm \K.*')
-  follow 'systemctl enable'
   await_up fra ams par
   change 'restore confirm'
   ! has_line upgrade-records "$(output 'restore confirm' ada)" || fail "the new shares leave the lost disk useful"

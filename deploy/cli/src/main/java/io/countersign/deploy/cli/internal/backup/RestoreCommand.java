@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.backup;
 
+import io.countersign.admin.internal.backup.Backups;
 import io.countersign.admin.internal.backup.Copies;
 import io.countersign.admin.internal.backup.CustodianCards;
 import io.countersign.admin.internal.backup.Release;
@@ -83,6 +84,9 @@ public final class RestoreCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     if (whenDown.isPresent()) {
       return standBy(whenDown.get());
+    }
+    if (!paths.isEmpty() && !options.folder().exists()) {
+      options.defaultOnSite(Backups.ringOf(paths.get(0)));
     }
     Restore restore =
         new Restore(
