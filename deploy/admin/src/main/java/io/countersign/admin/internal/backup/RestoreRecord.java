@@ -5,6 +5,7 @@ import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.ChangeSettings;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.device.Follower;
+import io.countersign.admin.internal.session.Proposer;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
 import io.countersign.deploy.client.ApiException;
@@ -47,7 +48,7 @@ public final class RestoreRecord {
       List<Ticket> tickets,
       boolean refresh)
       throws IOException, InterruptedException {
-    List<String> up = awaitDevices(folder, tickets, refresh, listener);
+    List<String> up = awaitDevices(folder, settings.proposer(), tickets, refresh, listener);
     try (RingUpdater updater = RingUpdater.open(folder, settings, listener)) {
       List<Ticket> open =
           tickets.stream()
@@ -156,10 +157,15 @@ public final class RestoreRecord {
 
   /** Returns the devices that are up. Nodes that were just restored need some time to start. */
   private static List<String> awaitDevices(
-      RingFolder folder, List<Ticket> tickets, boolean refresh, Listener listener)
-      throws InterruptedException {
+      RingFolder folder,
+      Optional<Proposer> proposer,
+      List<Ticket> tickets,
+      boolean refresh,
+      Listener listener)
+      throws IOException, InterruptedException {
     Deadline deadline = Deadline.after(START);
-    try (Session session = Session.open(folder)) {
+    try (Session session =
+        proposer.isPresent() ? Session.of(proposer.get(), listener) : Session.open(folder)) {
       List<String> devices =
           session.ring().inForce(Role.DEVICE).stream()
               .map(Ring.Party::name)

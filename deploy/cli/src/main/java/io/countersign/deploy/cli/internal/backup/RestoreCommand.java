@@ -13,6 +13,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.ProposerOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.LocalRing;
@@ -163,7 +164,7 @@ public final class RestoreCommand implements Callable<Integer> {
   private int finish(List<Ticket> tickets) throws IOException, InterruptedException {
     RingFolder folder = options.existing();
     if (folder.hasRequester() && new LocalRing(folder).supervisor().isPresent()) {
-      return record.sign(options, tickets);
+      return record.sign(options, Optional.empty(), tickets);
     }
     Console.say(
         "start the restored nodes with their service, or a local ring with 'countersign up'");
@@ -191,6 +192,7 @@ public final class RestoreCommand implements Callable<Integer> {
   int confirm(
       @Mixin RingOptions where,
       @Mixin RestoreRecordOptions signing,
+      @Mixin ProposerOptions who,
       @Parameters(
               arity = "0..*",
               paramLabel = "TICKET",
@@ -199,6 +201,7 @@ public final class RestoreCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     return signing.sign(
         where,
+        who.proposer(where),
         given == null
             ? Restore.tickets(where.existing())
             : given.stream().map(Ticket::parse).toList());

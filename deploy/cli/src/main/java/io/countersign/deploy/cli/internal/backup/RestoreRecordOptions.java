@@ -3,11 +3,13 @@ package io.countersign.deploy.cli.internal.backup;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.backup.RestoreRecord;
 import io.countersign.admin.internal.backup.Ticket;
+import io.countersign.admin.internal.session.Proposer;
 import io.countersign.deploy.cli.internal.change.ChangeTerms;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -32,9 +34,14 @@ final class RestoreRecordOptions {
   }
 
   /** Has the record signed, and returns the exit code. */
-  int sign(RingOptions options, List<Ticket> tickets) throws IOException, InterruptedException {
+  int sign(RingOptions options, Optional<Proposer> proposer, List<Ticket> tickets)
+      throws IOException, InterruptedException {
     return options.report(
         RestoreRecord.sign(
-            options.existing(), change.settings(), listener(options), tickets, !noRefresh));
+            proposer.map(Proposer::folder).orElseGet(options::existing),
+            change.settings().by(proposer),
+            listener(options),
+            tickets,
+            !noRefresh));
   }
 }
