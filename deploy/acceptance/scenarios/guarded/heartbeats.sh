@@ -8,6 +8,7 @@ sleep 11 # The silence of one source must outlast the limit.
 signs
 [ "$(disarmings "${devices[@]}")" = "$before" ] || fail "one failed source disarmed a device"
 
+soon 0 'heartbeat source pulse-1: is not heard.*one more loss disarms' cs status
 stop_nodes pulse-2
 for device in "${devices[@]}"; do eventually is_disarmed "$device"; done
 waiting=$(document)

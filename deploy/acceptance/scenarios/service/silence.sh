@@ -8,6 +8,7 @@ stop_nodes pulse-1
 eventually health '.state == "sealed" and (.reason | test("heartbeats"))'
 refused 503 sealed /v1/do -H @local:demo --data @call.json
 says 1 'crypto service service: sealed.*heartbeats' cs doctor
+eventually json 'any(.parties[]; .name == "service" and .state == "sealed")' cs status
 
 says 0 '"caller":"radius:archive"' entries service
 for secret in "$directory_password" "$(cut -d' ' -f3 "$work/token")" "$(jq -r .k "$work/exported.jwk")" 'Invoice 17'; do

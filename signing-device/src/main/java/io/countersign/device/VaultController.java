@@ -121,7 +121,7 @@ final class VaultController {
   /** Updates the gate from the heartbeat state, the vault and the mark. */
   void setGate() {
     heartbeat.heardAt().ifPresent(gate::heard);
-    gate.heardEach(heartbeat.lastHeard());
+    gate.heardEach(satellites.lastHeard(heartbeat.lastHeard()));
     gate.marked(marks.isSaved());
     Optional<Duration> until =
         heartbeat.armedUntil().map(end -> Collections.min(List.of(end, heartbeat.expectedUntil())));

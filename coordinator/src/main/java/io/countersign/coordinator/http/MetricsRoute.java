@@ -47,7 +47,9 @@ record MetricsRoute(
     Facts.Reports reports = found.reports().orElseThrow();
     Assessment assessment = Assessment.of(found);
     return Stream.of(
-            List.<MetricSnapshot>of(FindingMetric.of(assessment.findings())),
+            List.<MetricSnapshot>of(
+                FindingMetric.of(assessment.findings()),
+                FindingMetric.ofNodes(assessment.parties())),
             Metrics.ofKeys(assessment.margins(), reports, ring),
             Metrics.ofCopies(CopyState.best(found.copies())),
             Metrics.ofPromises(reports.promised()),

@@ -51,6 +51,7 @@ final class TokenRoutes {
           "health",
           "archiving",
           "database",
+          "signs",
           "openapi.json");
 
   private static final int DAYS_MOST = 366;

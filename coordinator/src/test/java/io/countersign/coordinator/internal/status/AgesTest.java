@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.status;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.CountsView;
+import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.protocol.evidence.GuardPolicy;
@@ -86,5 +87,24 @@ class AgesTest {
         .containsExactly(new CountsView.SourceAge(DEVICE, SOURCE, 700));
     board.write(health(false));
     assertThat(Ages.ofSources(ring, board)).isEmpty();
+  }
+
+  @Test
+  void aSourceIsUpOnlyWhileADeviceThatAnswersHearsIt() {
+    HealthBoard board = new HealthBoard();
+    NodeSigns signs = new NodeSigns(guarded(), board, Instant.EPOCH);
+    Sign unknown = Sign.unknown(SOURCE, "no device reports it");
+    board.write(health(true));
+    assertThat(signs.all().signs()).contains(unknown);
+
+    board.sourcesReported(
+        DEVICE, new DeviceProtocol.Sources(List.of(new SourceSilence(SOURCE, 5000))));
+    assertThat(signs.all().signs()).contains(new Sign(SOURCE, Sign.UP, 5000, ""));
+    board.sourcesReported(
+        DEVICE, new DeviceProtocol.Sources(List.of(new SourceSilence(SOURCE, 5001))));
+    assertThat(signs.all().signs())
+        .contains(new Sign(SOURCE, Sign.DOWN, 5001, "is not heard by " + DEVICE));
+    board.write(health(false));
+    assertThat(signs.all().signs()).contains(unknown);
   }
 }

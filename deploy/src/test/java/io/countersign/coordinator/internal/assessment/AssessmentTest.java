@@ -2,12 +2,15 @@ package io.countersign.coordinator.internal.assessment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.node.DeviceCondition;
 import io.countersign.protocol.testing.TestPeople;
@@ -263,5 +266,66 @@ class AssessmentTest {
   void anAdminKeyThatHalfOfTheDevicesCanUseIsNoted() {
     assertThat(Assessment.of(new TestReports(TestRing.of(2, 4, 2, 2).ring()).facts()).findings())
         .anyMatch(one -> commands(one).equals(List.of("key reshare swa --threshold 3")));
+  }
+
+  private List<Sign> allUpBut(String name) {
+    return ring.parties().stream()
+        .filter(party -> !party.name().equals(name))
+        .map(party -> new Sign(party.name(), Sign.UP, 0, ""))
+        .toList();
+  }
+
+  @Test
+  void aNodeWithoutEvidenceIsNotGood() {
+    reports.signs(allUpBut(""));
+    assertThat(assessment().isGood()).isTrue();
+    assertThat(assessment().parties())
+        .extracting(PartyState::name)
+        .containsAll(DEVICES)
+        .contains("ada")
+        .doesNotHaveDuplicates();
+
+    String node = ring.inForce(Role.AGENTS).get(0).name();
+    reports.signs(allUpBut(node));
+    assertThat(only("approvers-unknown", State.UNKNOWN).subject()).endsWith(node);
+    assertThat(assessment().isGood()).isFalse();
+
+    reports.signs(
+        new Signs(allUpBut(node)).with(List.of(new Sign(node, Sign.DOWN, -1, ""))).signs());
+    assertThat(only("approvers-down", State.NEEDS_STEP).subject()).endsWith(node);
+  }
+
+  @Test
+  void lostCardsDoNotCount() {
+    reports.state(Sign.LOST, "ada");
+    assertThat(commands(only("card-lost", State.NEEDS_STEP)))
+        .endsWith("member replace-card ada-new.enrol --words WORDS");
+    reports.state(Sign.LOCKED, "bo");
+    assertThat(margin()).isNegative();
+  }
+
+  @Test
+  void aFailedQueryIsAFinding() {
+    reports.unread("locks");
+    assertThat(only("facts-unknown", State.UNKNOWN).text()).contains("locks");
+  }
+
+  @Test
+  void aSilentCoordinatorsCureNamesItsBackup() {
+    backUp(ring.inForce(Role.COORDINATOR).get(0).name(), "ada", "bo");
+    assertThat(commands(Assessment.unanswered(ring).findings().get(0)))
+        .contains("backup restore FILE --card CARD --card CARD");
+  }
+
+  @Test
+  void readsAStepOfThisReleaseAndOfTheLast() {
+    Step step = Step.run("doctor").asRoot().at("fra");
+    ObjectNode json = Json.read("step", Json.write(step), ObjectNode.class);
+    assertThat(json.path("on").asText()).isEqualTo("fra");
+    assertThat(Json.read("step", Json.write(json), Step.class).line())
+        .isEqualTo("sudo countersign doctor");
+    json.remove(List.of("on", "shell"));
+    assertThat(Json.read("step", Json.write(json), Step.class))
+        .isEqualTo(Step.run("doctor").at("fra"));
   }
 }

@@ -22,6 +22,8 @@ final class TestReports {
   private final Map<String, DeviceCondition> conditions = new HashMap<>();
   private final Map<List<String>, LocksView.Share> locks = new HashMap<>();
   private final List<CustodyView.Order> orders = new ArrayList<>();
+  private final List<String> unread = new ArrayList<>();
+  private Optional<Signs> signs = Optional.empty();
 
   TestReports(Ring ring) {
     this.ring = ring;
@@ -43,6 +45,17 @@ final class TestReports {
     locks.put(
         List.of(TestRing.MAIN, device),
         new LocksView.Share(TestRing.MAIN, device, state, 2, List.of(cards), problem));
+    return this;
+  }
+
+  /** Has all parties assessed, with this evidence. */
+  TestReports signs(List<Sign> all) {
+    signs = Optional.of(new Signs(all));
+    return this;
+  }
+
+  TestReports unread(String what) {
+    unread.add(what);
     return this;
   }
 
@@ -80,7 +93,7 @@ final class TestReports {
     return new Facts(
         ring,
         Instant.EPOCH,
-        Optional.of(new Facts.Reports(status, all, orders, List.of())),
+        Optional.of(new Facts.Reports(status, all, orders, List.of(), "", signs, unread)),
         List.of());
   }
 

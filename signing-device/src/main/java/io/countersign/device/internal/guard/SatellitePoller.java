@@ -10,6 +10,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -86,6 +87,13 @@ public final class SatellitePoller implements Closeable {
     setGate();
     note(now);
     return Optional.of(answer);
+  }
+
+  /** Returns the times at which the sources were last heard, and with them the satellites. */
+  public Map<String, Duration> lastHeard(Map<String, Duration> sources) {
+    Map<String, Duration> all = new HashMap<>(sources);
+    state.statuses().forEach((name, answer) -> all.put(name, answer.sent()));
+    return all;
   }
 
   /** Returns true if the satellites permit the device to act now. */
