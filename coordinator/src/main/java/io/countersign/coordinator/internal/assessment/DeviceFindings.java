@@ -279,7 +279,7 @@ final class DeviceFindings {
   private List<Step> cureLostShares() {
     Replacement replacement = new Replacement(shares, broken);
     if (isReplaceable()) {
-      return replacement.steps();
+      return replacement.whileRunning();
     }
     List<Step> restores = broken.stream().flatMap(device -> restore(device).stream()).toList();
     boolean copied =

@@ -85,13 +85,28 @@ final class Replacement {
     return steps;
   }
 
-  /** Like {@link #steps}, for lost directories. One site's device comes back on its own host. */
+  /** Like {@link #steps}, for lost directories. */
   List<Step> afterLoss() {
-    List<Step> rebuilding =
-        successors.size() == 1 && !keys.isEmpty() && ring.policy().custody().reshares().isEmpty()
-            ? Rebuilding.steps(ring, successors.keySet().iterator().next())
-            : List.of();
+    List<Step> rebuilding = inPlace();
     return rebuilding.isEmpty() ? steps() : rebuilding;
+  }
+
+  /** Like {@link #steps}, for devices that run. A successor on the same host needs their ports. */
+  List<Step> whileRunning() {
+    List<Step> rebuilding = inPlace();
+    Stream<Step> stops = successors.keySet().stream().map(old -> Cures.stop(ring, old));
+    return rebuilding.isEmpty() ? steps() : Stream.concat(stops, rebuilding.stream()).toList();
+  }
+
+  /** One site's device comes back on its own host, if the others can deal without it. */
+  private List<Step> inPlace() {
+    String old = successors.keySet().iterator().next();
+    boolean fits =
+        successors.size() == 1
+            && !keys.isEmpty()
+            && keys.stream().allMatch(key -> canSpare(key, old))
+            && ring.policy().custody().reshares().isEmpty();
+    return fits ? Rebuilding.steps(ring, old) : List.of();
   }
 
   /** Only the admin key's first 2t - 1 unrevoked devices sign a commit, so t of those must work. */
