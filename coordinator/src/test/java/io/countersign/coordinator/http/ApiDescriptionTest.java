@@ -10,13 +10,17 @@ import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.countersign.coordinator.MandateSamples;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.KeyRevision;
 import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyReceipt;
 import io.countersign.protocol.internal.rehearsal.CardProof;
 import io.countersign.protocol.internal.rehearsal.Question;
@@ -195,7 +199,7 @@ class ApiDescriptionTest {
     Octets text = Octets.of(DOCUMENT);
     String attachment = new String(Json.write(Map.of("content", text)), StandardCharsets.UTF_8);
     calls.put("backupReceipts", () -> api.send("/v1/backup-receipts", "", ""));
-    calls.put("storeBackupReceipt", ApiDescriptionTest::deliverReceipt);
+    calls.put("storeBackupReceipt", () -> deliverReceipt(people));
     calls.put("storeAttachment", () -> api.send("/v1/attachments", attachment, ""));
     calls.put("showAttachment", () -> api.send("/v1/attachments/" + text.sha256().hex(), "", ""));
     calls.put(
@@ -373,16 +377,29 @@ class ApiDescriptionTest {
     }
   }
 
-  private static HttpResponse<String> deliverReceipt() throws Exception {
+  /** Delivers one as a site's host does, without a certificate. */
+  private static HttpResponse<String> deliverReceipt(TestPeople people) throws Exception {
+    Ring ring = RING.ring();
+    List<Custody.Custodian> cards =
+        ring.policy().people().stream()
+            .map(
+                one ->
+                    new Custody.Custodian(
+                        one.name(), Enrolment.verified(one.enrolment()).agreementKey()))
+            .toList();
+    Custody.Copy copy =
+        CopyEntries.draft(
+            ring, ring.party("device-1").orElseThrow(), Custody.Copy.BACKUP, 2, cards);
+    people.take(ring, RingChange.of(ring).custody(custody -> custody.with(copy)));
     String receipt =
         CopyReceipt.sign(
-            RING.ring(),
-            "0",
-            "",
-            TestRing.REQUESTER,
-            RING.identity(TestRing.REQUESTER),
-            Instant.EPOCH);
-    return api.send("POST", "/v1/backup-receipts?receipt=" + receipt, "", "");
+            ring, copy.id(), "f", "device-1", RING.identity("device-1"), Instant.EPOCH);
+    HttpClient bare =
+        HttpClient.newBuilder().sslContext(HttpApiTest.withoutCertificate(RING)).build();
+    HttpResponse<String> answer =
+        api.send(bare, "POST", "/v1/backup-receipts?receipt=" + receipt, "", "");
+    assertThat(api.send("/v1/backup-receipts", "", "").body()).as(answer.body()).contains(receipt);
+    return answer;
   }
 
   private static void requireDescribed(
