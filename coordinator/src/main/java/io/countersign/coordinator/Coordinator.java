@@ -153,7 +153,6 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             m -> onChannelNotice(m.notice()))
         .onMessage(CoordinatorCommand.GetFormatVersions.class, reads::onGetFormatVersions)
         .onMessage(CoordinatorCommand.GetBuilds.class, reads::onGetBuilds)
-        .onMessage(CoordinatorCommand.GetSigns.class, reads::onGetSigns)
         .onMessage(CoordinatorCommand.GetTally.class, reads::onGetTally)
         .onMessage(CoordinatorCommand.GetLocks.class, reads::onGetLocks)
         .onMessage(CoordinatorCommand.GetDelegations.class, reads::onGetDelegations)

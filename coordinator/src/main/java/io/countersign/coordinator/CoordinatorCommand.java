@@ -1,7 +1,6 @@
 package io.countersign.coordinator;
 
 import akka.actor.typed.ActorRef;
-import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.delegation.DelegationBook;
 import io.countersign.coordinator.internal.event.Moment;
@@ -171,9 +170,6 @@ public sealed interface CoordinatorCommand extends Coordinator.Message {
 
   /** Asks which configuration record format each node can read. Unknown nodes are omitted. */
   record GetFormatVersions(ActorRef<Map<String, Integer>> replyTo) implements CoordinatorCommand {}
-
-  /** Asks what the probes have shown. The type is internal. */
-  record GetSigns(ActorRef<Signs> replyTo) implements CoordinatorCommand {}
 
   /** Asks for the start of each node's software hash, as last reported; empty if unknown. */
   record GetBuilds(ActorRef<Map<String, String>> replyTo) implements CoordinatorCommand {}

@@ -27,11 +27,6 @@ final class Queries {
     return Behaviors.same();
   }
 
-  Behavior<Message> onGetSigns(CoordinatorCommand.GetSigns message) {
-    message.replyTo().tell(node.statusViews.signs(node.board));
-    return Behaviors.same();
-  }
-
   Behavior<Message> onGetFormatVersions(CoordinatorCommand.GetFormatVersions message) {
     node.channel.tell(new SecureChannel.ShowVersions(message.replyTo()));
     return Behaviors.same();

@@ -36,6 +36,7 @@ import io.countersign.coordinator.internal.request.RecordOrder;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.status.Activity;
 import io.countersign.coordinator.internal.status.Counters;
+import io.countersign.coordinator.internal.status.SignWatch;
 import io.countersign.coordinator.internal.status.StatusViews;
 import io.countersign.coordinator.internal.support.JumpGuardedClock;
 import io.countersign.coordinator.internal.support.MonotonicClock;
@@ -94,6 +95,7 @@ final class Wiring {
     InstantSource monotonicClock =
         new MonotonicClock(setup.clock().instant(), () -> NodeClock.nanosOf(setup.clock()));
     this.statusViews = new StatusViews(setup, monotonicClock);
+    SignWatch.get(context.getSystem()).follow(statusViews, board);
     // Akka keeps one adapter per message class, so each child has a notice type of its own.
     var fromChannel =
         context.messageAdapter(SecureChannel.Notice.class, InternalMessage.FromChannel::new);

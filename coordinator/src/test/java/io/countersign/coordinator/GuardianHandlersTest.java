@@ -29,7 +29,6 @@ class GuardianHandlersTest {
             CoordinatorCommand.FromNetwork.class,
             CoordinatorCommand.GetFormatVersions.class,
             CoordinatorCommand.GetBuilds.class,
-            CoordinatorCommand.GetSigns.class,
             CoordinatorCommand.GetTally.class,
             CoordinatorCommand.GetLocks.class,
             CoordinatorCommand.GetDelegations.class,

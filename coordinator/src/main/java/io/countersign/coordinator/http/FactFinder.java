@@ -19,6 +19,7 @@ import io.countersign.coordinator.internal.health.DatabaseWatch;
 import io.countersign.coordinator.internal.retention.ArchiveWatch;
 import io.countersign.coordinator.internal.retention.ArchivingView;
 import io.countersign.coordinator.internal.status.IssuerWatch;
+import io.countersign.coordinator.internal.status.SignWatch;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import java.time.Instant;
@@ -48,8 +49,6 @@ record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens, Callers call
 
   CompletionStage<Facts> all(String requester) {
     Set<String> unread = new ConcurrentSkipListSet<>();
-    CompletableFuture<Optional<Signs>> signs =
-        noting(unread, "parties", signs().thenApply(Optional::of), Optional.empty());
     CompletableFuture<List<CustodyView.Order>> orders =
         noting(
             unread,
@@ -78,10 +77,16 @@ record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens, Callers call
             "receipts of backups",
             new ReceiptRoutes(CaService.get(asker.system()), ring).texts(),
             List.of());
-    return CompletableFuture.allOf(signs, orders, promised, own, receipts)
+    return CompletableFuture.allOf(orders, promised, own, receipts)
         .thenCompose(
             done ->
-                with(requester, orders.join(), promised.join(), own.join(), signs.join(), unread))
+                with(
+                    requester,
+                    orders.join(),
+                    promised.join(),
+                    own.join(),
+                    Optional.of(signs()),
+                    unread))
         .thenCombine(authorities, (facts, found) -> facts.with(found, issuers))
         .thenCombine(receipts, (facts, texts) -> facts.with(CopyReceipts.NONE.with(ring, texts)));
   }
@@ -117,10 +122,8 @@ record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens, Callers call
                     own));
   }
 
-  CompletionStage<Signs> signs() {
-    return asker
-        .ask(CoordinatorCommand.GetSigns::new)
-        .thenApply(probed -> callers.signs(setup.ring()).with(probed.signs()));
+  Signs signs() {
+    return callers.signs(setup.ring()).with(SignWatch.get(asker.system()).signs().signs());
   }
 
   /** Like {@link #orElse}, but notes a failure, so that it does not pass for an empty answer. */

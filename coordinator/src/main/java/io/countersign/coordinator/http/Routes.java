@@ -344,7 +344,7 @@ final class Routes {
         path("custody", () -> onGet(this::custody)),
         path("metrics", () -> onGet(() -> metrics.answer(requester))),
         path("health", () -> onGet(() -> health(requester))),
-        path("signs", () -> onGet(() -> facts.signs().thenApply(Routes::ok))),
+        path("signs", () -> get(() -> complete(ok(facts.signs())))),
         path("database", () -> onGet(() -> facts.database().thenApply(Routes::ok))),
         path("archiving", () -> get(() -> complete(ok(facts.archiving())))),
         path("certificates", () -> get(() -> complete(ok(CertificateView.of(ring))))),

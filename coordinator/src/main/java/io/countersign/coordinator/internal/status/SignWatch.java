@@ -1,0 +1,35 @@
+package io.countersign.coordinator.internal.status;
+
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Extension;
+import akka.actor.typed.ExtensionId;
+import io.countersign.coordinator.internal.assessment.Signs;
+import io.countersign.coordinator.internal.health.HealthBoard;
+import java.util.function.Supplier;
+
+/** Gives a coordinator's API what its probes have shown. Thread-safe. */
+public final class SignWatch implements Extension {
+  private static final ExtensionId<SignWatch> ID =
+      new ExtensionId<>() {
+        @Override
+        public SignWatch createExtension(ActorSystem<?> system) {
+          return new SignWatch();
+        }
+      };
+
+  private volatile Supplier<Signs> source = () -> Signs.NONE;
+
+  private SignWatch() {}
+
+  public static SignWatch get(ActorSystem<?> system) {
+    return ID.apply(system);
+  }
+
+  public void follow(StatusViews views, HealthBoard board) {
+    source = () -> views.signs(board);
+  }
+
+  public Signs signs() {
+    return source.get();
+  }
+}
