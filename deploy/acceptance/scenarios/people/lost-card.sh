@@ -5,10 +5,11 @@ echo 'not the PIN of ada' >wrong.pin
 says 1 'wrong PIN' at ada inbox --card old.card --pin-file wrong.pin
 new_card ada
 cheapen ada
-change=(member replace-card "$people/ada.enrol" --words "$(words_of ada)")
+change=(member replace-card "$people/ada.enrol" --words "$(words_of ada)" --lose-key swa)
 id=$(ask "${change[@]}")
 says 3 card at ada approve "$id" --yes
 says 0 ada at cy approve "$id" --yes
+has said '^Ring change: accept losing the admin key swa for good'
 approvers='cy dee' finished "${change[@]}"
 says 3 card at ada inbox --card old.card
 locks_follow

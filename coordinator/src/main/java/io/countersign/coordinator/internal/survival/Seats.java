@@ -1,7 +1,9 @@
 package io.countersign.coordinator.internal.survival;
 
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Delegations;
+import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
@@ -67,15 +69,39 @@ final class Seats {
         .toList();
   }
 
-  /** Returns the public key of an approver's card; empty if none is in force. */
-  String card(String name) {
-    return userKeys.getOrDefault(name, "");
+  /** Returns true if an approver has the same signature key and agreement key in both. */
+  boolean hasSameCard(Seats other, String name) {
+    String own = enrolment(name);
+    String theirs = other.enrolment(name);
+    return userKeys.getOrDefault(name, "").equals(other.userKeys.get(name))
+        && (own.equals(theirs) || agreement(own).equals(agreement(theirs)));
   }
 
-  /** Returns the public keys of a device's approvers, and of the holders of its roles. */
-  Set<String> cards(String device) {
+  private String enrolment(String name) {
+    AccessPolicy policy = content.policy();
+    return policy
+        .person(name)
+        .map(AccessPolicy.Person::enrolment)
+        .or(() -> policy.machine(name).map(AccessPolicy.Machine::enrolment))
+        .orElse("");
+  }
+
+  private static String agreement(String enrolment) {
+    return enrolment.isEmpty() ? "" : Enrolment.verified(enrolment).agreementKey();
+  }
+
+  /**
+   * Returns true if each approver and role holder at a device is there later, with the same card.
+   */
+  boolean staysIn(Seats later, String device) {
+    Set<String> then = later.everyone(device);
+    return everyone(device).stream()
+        .allMatch(name -> then.contains(name) && hasSameCard(later, name));
+  }
+
+  private Set<String> everyone(String device) {
     List<String> names = approvers(device);
-    return Stream.concat(names.stream(), people(names)).map(this::card).collect(Collectors.toSet());
+    return Stream.concat(names.stream(), people(names)).collect(Collectors.toSet());
   }
 
   /** Returns the approvers, with each role replaced by its holders. */

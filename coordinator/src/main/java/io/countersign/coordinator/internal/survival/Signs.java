@@ -4,6 +4,7 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.LockReports;
+import io.countersign.coordinator.internal.status.KeptCards;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.DeviceCondition;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /**
  * The evidence that shares and cards exist.
@@ -26,6 +26,8 @@ public record Signs(Map<String, Report> devices, LocksView locks, Function<Strin
   /** The evidence of someone who has only the records. */
   public static final Signs NONE =
       new Signs(Map.of(), new LocksView(List.of()), name -> Sign.UNKNOWN);
+
+  private static final String LOST = "lost";
 
   /** What is known of one share or card. */
   public enum Sign {
@@ -45,7 +47,7 @@ public record Signs(Map<String, Report> devices, LocksView locks, Function<Strin
    */
   public record Report(List<String> shares, List<String> alarms) {}
 
-  /** Returns what the coordinator knows of the devices. */
+  /** Returns what the coordinator knows of the devices, and of the cards that nodes keep. */
   public static Signs of(Ring ring, Health health) {
     Map<String, Report> devices = new HashMap<>();
     health
@@ -61,10 +63,17 @@ public record Signs(Map<String, Report> devices, LocksView locks, Function<Strin
                         state.alarms().stream().map(DeviceProtocol.AlarmCount::event).toList()));
               }
             });
-    return new Signs(devices, LockReports.view(ring, health), NONE.cards);
+    return new Signs(devices, LockReports.view(ring, health), NONE.cards)
+        .with(
+            name ->
+                ring.agent(name)
+                    .flatMap(card -> KeptCards.of(ring, health, card))
+                    .filter(kept -> kept.state().equals(LOST))
+                    .isPresent(),
+            Sign.GONE);
   }
 
-  /** Returns what the coordinator tells a client of the devices and machines. */
+  /** Returns what the coordinator tells a client of the devices and cards. */
   public static Signs of(StatusView status, LocksView locks) {
     Map<String, Report> devices = new HashMap<>();
     for (StatusView.DeviceView device : status.devices()) {
@@ -75,12 +84,15 @@ public record Signs(Map<String, Report> devices, LocksView locks, Function<Strin
                 device.keys(), device.alarms().stream().map(StatusView.AlarmView::event).toList()));
       }
     }
-    Set<String> machines =
-        status.agents().stream()
-            .filter(agent -> !agent.node().isEmpty() && agent.state().equals("up"))
-            .map(StatusView.AgentView::name)
-            .collect(Collectors.toSet());
-    return new Signs(devices, locks, NONE.cards).with(machines::contains, Sign.SHOWN);
+    Map<String, Sign> cards = new HashMap<>();
+    for (StatusView.AgentView agent : status.agents()) {
+      if (agent.state().equals(LOST)) {
+        cards.put(agent.name(), Sign.GONE);
+      } else if (!agent.node().isEmpty() && agent.state().equals("up")) {
+        cards.put(agent.name(), Sign.SHOWN);
+      }
+    }
+    return new Signs(devices, locks, name -> cards.getOrDefault(name, Sign.UNKNOWN));
   }
 
   /** Returns a copy with a sign for those of some cards that had none. */

@@ -53,9 +53,7 @@ public final class Survival {
     this.leaving =
         before.devices().stream().filter(device -> !after.devices().contains(device)).toList();
     this.thinned =
-        after.devices().stream()
-            .filter(device -> !after.cards(device).containsAll(before.cards(device)))
-            .toList();
+        after.devices().stream().filter(device -> !before.staysIn(after, device)).toList();
   }
 
   /** Returns the keys that are not shown to survive a change, and the resharings that it orders. */
@@ -285,6 +283,6 @@ public final class Survival {
   }
 
   private boolean isNew(String name) {
-    return !after.card(name).equals(before.card(name));
+    return !after.hasSameCard(before, name);
   }
 }

@@ -11,6 +11,7 @@ import io.countersign.coordinator.internal.survival.Risk;
 import io.countersign.coordinator.internal.survival.Signs;
 import io.countersign.coordinator.internal.survival.Survival;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.client.internal.HeldAt;
 import io.countersign.deploy.client.internal.HeldState;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.review.internal.Loss;
@@ -21,8 +22,10 @@ import io.countersign.protocol.evidence.RingRecord;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -52,7 +55,7 @@ public record CardRemoval(RingHome here, String name, Collection<String> losing)
     }
     Configuration after = without(ring);
     List<Risk> risks =
-        Survival.risks(ring, after, signs(ring, after).with(missing::contains, Signs.Sign.GONE));
+        Survival.risks(ring, after, signs(ring).with(missing::contains, Signs.Sign.GONE));
     LossCheck.requireAccepted(risks, losing);
     List<String> lines = new ArrayList<>();
     risks.stream()
@@ -95,13 +98,21 @@ public record CardRemoval(RingHome here, String name, Collection<String> losing)
   }
 
   /** A node's machine need not have a requester, and the coordinator may be down. */
-  private Signs signs(Ring ring, Configuration after) throws InterruptedException {
+  private Signs signs(Ring ring) throws InterruptedException {
     try (Session session = Session.open(here.existing())) {
-      return LossCheck.withHeldCards(
-          Signs.of(session.api().status(), session.api().locks()), ring, after);
+      return Signs.of(session.api().status(), session.api().locks());
     } catch (AdminException | ApiException | ConfigException unavailable) {
-      return LossCheck.withHeldCards(Signs.NONE, ring, after);
+      Map<String, Boolean> gone = new HashMap<>();
+      return Signs.NONE.with(
+          card -> gone.computeIfAbsent(card, one -> isDestroyed(ring, one)), Signs.Sign.GONE);
     }
+  }
+
+  private static boolean isDestroyed(Ring ring, String card) {
+    List<HeldAt> holders = HeldState.nodesOf(ring, card);
+    return !holders.isEmpty()
+        && holders.stream()
+            .allMatch(at -> HeldState.of(at, ring.agent(card).orElseThrow().serial()).isGone());
   }
 
   /** The ring's rules might refuse this configuration, so it is not made as a change. */

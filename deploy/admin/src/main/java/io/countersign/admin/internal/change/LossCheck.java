@@ -6,22 +6,16 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.internal.survival.Risk;
 import io.countersign.coordinator.internal.survival.Signs;
 import io.countersign.coordinator.internal.survival.Survival;
-import io.countersign.deploy.client.internal.HeldState;
 import io.countersign.deploy.review.internal.Costs;
 import io.countersign.deploy.review.internal.KeyNames;
 import io.countersign.deploy.review.internal.Loss;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -31,7 +25,7 @@ import java.util.stream.Collectors;
 public final class LossCheck {
   private LossCheck() {}
 
-  /** Asks the coordinator and the nodes that hold cards, if a change takes anything away. */
+  /** Asks the coordinator, if a change takes anything away. */
   static Signs signs(Session session, Configuration after) throws InterruptedException {
     Ring ring = session.ring();
     if (Survival.affected(ring, after).isEmpty()) {
@@ -39,17 +33,7 @@ public final class LossCheck {
     }
     LocksView locks =
         Feature.POLICY.in(ring.formatVersion()) ? session.api().locks() : Signs.NONE.locks();
-    return withHeldCards(Signs.of(session.api().status(), locks), ring, after);
-  }
-
-  /** Adds the cards of which every remaining node says that it has no copy. */
-  public static Signs withHeldCards(Signs signs, Ring ring, Configuration after) {
-    List<String> staying =
-        Roster.of(after).parties(Role.AGENTS).stream().map(RingRecord.PartyEntry::name).toList();
-    Map<String, Boolean> gone = new HashMap<>();
-    return signs.with(
-        card -> gone.computeIfAbsent(card, name -> HeldState.areGone(ring, name, staying)),
-        Signs.Sign.GONE);
+    return Signs.of(session.api().status(), locks);
   }
 
   /**

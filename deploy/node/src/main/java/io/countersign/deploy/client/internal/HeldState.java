@@ -40,15 +40,6 @@ public record HeldState(String node, String address, String state, int triesLeft
     }
   }
 
-  /** Returns true for a held key of which each of these nodes says that it has no copy. */
-  public static boolean areGone(Ring ring, String name, List<String> nodes) {
-    List<HeldAt> holders = nodesOf(ring, name);
-    return !holders.isEmpty()
-        && holders.stream()
-            .filter(at -> nodes.contains(at.node()))
-            .allMatch(at -> of(at, ring.agent(name).orElseThrow().serial()).isGone());
-  }
-
   public boolean isGone() {
     return is(HeldAnswer.DESTROYED) || is(HeldAnswer.UNKNOWN);
   }
