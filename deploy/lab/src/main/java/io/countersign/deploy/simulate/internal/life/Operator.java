@@ -21,6 +21,9 @@ final class Operator {
   /** The finding of a resharing that needs only time. */
   private static final String UNDER_WAY = "resharing";
 
+  /** Advice that is not followed, because a life tests the version of records that it drew. */
+  private static final String OUTDATED = "ring-outdated";
+
   private final Life.Cast cast;
   private final Examiner examiner;
   private final Commands commands;
@@ -53,6 +56,7 @@ final class Operator {
       Assessment assessment = examiner.examine();
       left =
           assessment.findings().stream()
+              .filter(one -> !one.cause().equals(OUTDATED))
               .filter(one -> advice || one.state().isFault() || one.cause().equals(UNDER_WAY))
               .toList();
       if (left.isEmpty() || Examiner.isCalledLost(assessment, RingRecord.SWA)) {
