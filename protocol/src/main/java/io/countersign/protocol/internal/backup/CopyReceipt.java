@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import java.time.Instant;
+import java.util.Optional;
 
 /**
  * A party's statement that it has read a whole file of a copy, or that no such file exists.
@@ -49,13 +50,23 @@ public record CopyReceipt(
    * @throws EvidenceException if it does not count in this ring
    */
   public static CopyReceipt verified(String text, Ring ring) {
+    return read(text, ring, /* stored= */ false);
+  }
+
+  /** As {@link #verified}, but a withdrawal that was accepted once outlasts its requester's key. */
+  static CopyReceipt stored(String text, Ring ring) {
+    return read(text, ring, /* stored= */ true);
+  }
+
+  private static CopyReceipt read(String text, Ring ring, boolean stored) {
     Jws jws = Jws.parse(text, TYPE, MAX_CHARS);
     byte[] json = jws.payload().toByteArray();
     Json.version(CHECK, json, VERSION);
     CopyReceipt receipt = Json.read(CHECK, json, CopyReceipt.class);
     Ring.Party signer =
         ring.party(receipt.signer)
-            .filter(party -> receipt.mayBeFrom(party, ring))
+            .filter(party -> party.serial().equals(jws.keyId()) && receipt.mayBeFrom(party, ring))
+            .or(() -> stored ? receipt.withdrawer(ring, jws.keyId()) : Optional.empty())
             .orElseThrow(
                 () ->
                     new EvidenceException(
@@ -66,6 +77,13 @@ public record CopyReceipt(
       throw new EvidenceException(CHECK, "the receipt is of another ring, or of a later record");
     }
     return receipt;
+  }
+
+  private Optional<Ring.Party> withdrawer(Ring now, String serial) {
+    return now.history(signer).stream()
+        .filter(
+            was -> file.isEmpty() && was.role() == Role.REQUESTER && was.serial().equals(serial))
+        .findFirst();
   }
 
   private boolean mayBeFrom(Ring.Party party, Ring now) {

@@ -19,7 +19,13 @@ public final class CopyReceipts {
       Comparator.<Signed>comparingLong(one -> one.says.record())
           .thenComparingLong(one -> one.says.time());
 
-  private record Signed(String text, CopyReceipt says) {}
+  private record Signed(String text, CopyReceipt says) {
+    boolean withdraws(Signed other) {
+      return says.file().isEmpty()
+          && says.copy().equals(other.says.copy())
+          && AGE.compare(this, other) > 0;
+    }
+  }
 
   /** The JSON of {@code GET /v1/backup-receipts}. */
   public record Listing(List<String> receipts) {}
@@ -41,12 +47,15 @@ public final class CopyReceipts {
             one ->
                 latest.merge(
                     List.of(one.says.copy(), one.says.signer()), one, BinaryOperator.maxBy(AGE)));
-    return new CopyReceipts(List.copyOf(latest.values()));
+    return new CopyReceipts(
+        latest.values().stream()
+            .filter(one -> latest.values().stream().noneMatch(later -> later.withdraws(one)))
+            .toList());
   }
 
   private static Stream<Signed> valid(String text, Ring ring) {
     try {
-      return Stream.of(new Signed(text, CopyReceipt.verified(text, ring)));
+      return Stream.of(new Signed(text, CopyReceipt.stored(text, ring)));
     } catch (EvidenceException damagedOrOfFormerKey) {
       return Stream.empty();
     }

@@ -15,6 +15,7 @@ import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.CardTls;
 import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -57,10 +58,7 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
     if (theirs.isPresent()) {
       List<String> lacking =
           all.texts().stream()
-              .filter(
-                  text ->
-                      !theirs.get().contains(text)
-                          && isListed(CopyReceipt.verified(text, ring).copy()))
+              .filter(text -> !theirs.get().contains(text) && isAcceptable(text))
               .toList();
       Optional<String> unused = send(lacking, api.connections().connections());
     }
@@ -132,6 +130,14 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
           CopyReceipt.sign(ring, copy, file, signer.get().party(), keys.identity(), Instant.now()));
     } catch (ConfigException notHere) {
       return Optional.empty();
+    }
+  }
+
+  private boolean isAcceptable(String receipt) {
+    try {
+      return isListed(CopyReceipt.verified(receipt, ring).copy());
+    } catch (EvidenceException withdrawalByFormerKey) {
+      return false;
     }
   }
 

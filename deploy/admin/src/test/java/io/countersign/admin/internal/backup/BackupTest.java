@@ -353,6 +353,12 @@ class BackupTest {
 
     assertThat(shown(withdrawal, first)).isEqualTo("unconfirmed");
     assertThat(shown(receipt(DEVICE, DEVICE, "g"), withdrawal, first)).isEqualTo("current");
+
+    String own = receipt(TestRing.REQUESTER, TestRing.REQUESTER, "g");
+    sign(RingChange.of(ring).revoke(TestRing.REQUESTER));
+    assertThat(shown(first, withdrawal, own)).isEqualTo("unconfirmed");
+    assertThatThrownBy(() -> CopyReceipt.verified(withdrawal, ring))
+        .hasMessageContaining("can confirm it");
   }
 
   @Test
