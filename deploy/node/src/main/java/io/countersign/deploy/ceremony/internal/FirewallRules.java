@@ -48,6 +48,12 @@ public record FirewallRules(Plan plan) {
       admit("UDP", seat.door(), Stream.concat(of(Role.HEARTBEAT), of(Role.SATELLITE)), rules);
     } else if (seat.kind() == Role.COORDINATOR) {
       rules.add(rule("TCP", seat.door(), "the machines of requesters and approvers"));
+      // Their backups' receipts.
+      admit(
+          "TCP",
+          seat.door(),
+          Sites.hosts(plan).stream().flatMap(host -> host.seats().stream()),
+          rules);
     } else if (seat.kind() == Role.SATELLITE) {
       rules.add(rule("UDP", seat.address(), hosts(of(Role.DEVICE), "") + " and its operators"));
     }
