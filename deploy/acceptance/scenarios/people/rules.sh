@@ -2,7 +2,7 @@
 # Changes of quorum, chained approvals, approved manufacturers, longer lifetimes and a member's certificate.
 cs key public nightly >nightly.pem
 says '[13]' '' cs key quorum nightly 1
-approved key quorum nightly 3
+approvers='ada dee bo' approved key quorum nightly 3
 approved key settings nightly --chained
 file=$(document)
 id=$(ask sign "$file" --key nightly)

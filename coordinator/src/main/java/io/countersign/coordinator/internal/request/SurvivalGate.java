@@ -75,7 +75,7 @@ public final class SurvivalGate {
                     .node(card.node())
                     .filter(node -> node.reachable() && node.policies().containsKey(card.name()))
                     .isPresent();
-    return Signs.of(ring, context.health())
+    return Signs.of(ring, context.health(), after)
         .with(name -> ring.agent(name).filter(proved).isPresent(), Signs.Sign.SHOWN);
   }
 

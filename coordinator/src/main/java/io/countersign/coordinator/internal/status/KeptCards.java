@@ -23,6 +23,15 @@ public final class KeptCards {
         .min(Comparator.comparing(sign -> BEST_FIRST.indexOf(sign.state())));
   }
 
+  /** Returns true for a kept card of which each of its keepers among these nodes has no key. */
+  public static boolean isLostAt(List<String> nodes, Ring ring, Health health, Ring.Agent card) {
+    List<String> keepers = ring.policy().delegations().trustedBy(card.name());
+    return !keepers.isEmpty()
+        && keepers.stream()
+            .filter(nodes::contains)
+            .allMatch(node -> at(node, health, card).state().equals(Sign.LOST));
+  }
+
   private static Sign at(String node, Health health, Ring.Agent card) {
     String name = card.name();
     if (health.node(node).filter(Health.Node::reachable).isEmpty()) {

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.access.Roster;
@@ -22,11 +23,14 @@ final class Seats {
   private final Configuration content;
   private final KeyRecord key;
   private final Roster roster;
+  private final boolean ownerConsent;
   private final List<String> devices;
   private final List<RingRecord.AgentEntry> able;
   private final Map<String, String> userKeys = new HashMap<>();
 
-  Seats(Configuration content, String name) {
+  Seats(Ring ring, Configuration content, String name) {
+    this.ownerConsent =
+        content.policy().key(name).orElseGet(() -> ring.settings(name)).ownerConsent();
     this.content = content;
     this.key = content.key(name).orElseThrow();
     this.roster = Roster.of(content);
@@ -55,6 +59,11 @@ final class Seats {
 
   int quorum(String device) {
     return content.quorum(key, device);
+  }
+
+  /** Returns true if nobody can add approvers without a quorum of the present ones. */
+  boolean isSelfGoverned() {
+    return key.name().equals(RingRecord.SWA) || ownerConsent;
   }
 
   boolean isLocked() {

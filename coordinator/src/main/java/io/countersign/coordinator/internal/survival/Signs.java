@@ -5,7 +5,11 @@ import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.LockReports;
 import io.countersign.coordinator.internal.status.KeptCards;
+import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.internal.node.DeviceCondition;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.util.HashMap;
@@ -47,8 +51,12 @@ public record Signs(Map<String, Report> devices, LocksView locks, Function<Strin
    */
   public record Report(List<String> shares, List<String> alarms) {}
 
-  /** Returns what the coordinator knows of the devices, and of the cards that nodes keep. */
-  public static Signs of(Ring ring, Health health) {
+  /**
+   * Returns what the coordinator knows of the devices, and of the cards that remaining nodes keep.
+   */
+  public static Signs of(Ring ring, Health health, Configuration after) {
+    List<String> remaining =
+        Roster.of(after).parties(Role.AGENTS).stream().map(RingRecord.PartyEntry::name).toList();
     Map<String, Report> devices = new HashMap<>();
     health
         .devices()
@@ -67,8 +75,7 @@ public record Signs(Map<String, Report> devices, LocksView locks, Function<Strin
         .with(
             name ->
                 ring.agent(name)
-                    .flatMap(card -> KeptCards.of(ring, health, card))
-                    .filter(kept -> kept.state().equals(LOST))
+                    .filter(card -> KeptCards.isLostAt(remaining, ring, health, card))
                     .isPresent(),
             Sign.GONE);
   }

@@ -6,7 +6,6 @@ import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.change.AffectedKeys;
 import io.countersign.protocol.evidence.internal.custody.CustodyEffects;
 import io.countersign.protocol.internal.unlock.Keepers;
@@ -23,9 +22,10 @@ import java.util.function.Predicate;
 /**
  * Decides whether the devices and cards that remain after a change are shown to suffice.
  *
- * <p>A key from which something is taken needs t devices, each with its share and a quorum of
- * cards. If only cards go, it is also enough that each device concerned keeps a quorum. No sign of
- * a party that goes is read, so it can neither help nor hinder.
+ * <p>A key from which something is taken, or whose quorum, threshold, lock or owner consent demands
+ * more, needs t devices, each with its share and a quorum of cards. If only cards go, it is also
+ * enough that each device concerned keeps a quorum. No sign of a party that goes is read, so it can
+ * neither help nor hinder.
  */
 public final class Survival {
   private final Ring ring;
@@ -40,6 +40,8 @@ public final class Survival {
   private final boolean dealt;
 
   private final List<String> leaving;
+
+  /** The remaining devices that lose a card, or need more of their cards. */
   private final List<String> thinned;
 
   private Survival(
@@ -48,12 +50,14 @@ public final class Survival {
     this.key = to.key(name).orElseThrow();
     this.signs = signs;
     this.dealt = dealt;
-    this.before = new Seats(from, name);
-    this.after = new Seats(to, name);
+    this.before = new Seats(ring, from, name);
+    this.after = new Seats(ring, to, name);
     this.leaving =
         before.devices().stream().filter(device -> !after.devices().contains(device)).toList();
     this.thinned =
-        after.devices().stream().filter(device -> !before.staysIn(after, device)).toList();
+        after.devices().stream()
+            .filter(device -> !before.staysIn(after, device) || demandsMore(device))
+            .toList();
   }
 
   /** Returns the keys that are not shown to survive a change, and the resharings that it orders. */
@@ -68,7 +72,7 @@ public final class Survival {
         .toList();
   }
 
-  /** Returns the keys from which a change takes a device or a card. */
+  /** Returns the keys from which a change takes a device or a card, or of which it demands more. */
   public static Set<String> affected(Ring ring, Configuration after) {
     return stages(ring, after, Signs.NONE).keySet();
   }
@@ -98,7 +102,7 @@ public final class Survival {
         stages.add(
             new Survival(ring, reshared(before, name), reshared(after, name), name, signs, true));
       }
-      stages.removeIf(stage -> stage.leaving.isEmpty() && stage.thinned.isEmpty());
+      stages.removeIf(stage -> !stage.needsMoreOfTheRest() && stage.thinned.isEmpty());
       if (!stages.isEmpty()) {
         byKey.put(name, stages);
       }
@@ -120,6 +124,16 @@ public final class Survival {
         .reshare(key)
         .map(order -> CustodyEffects.projected(content, order))
         .orElse(content);
+  }
+
+  private boolean needsMoreOfTheRest() {
+    return !leaving.isEmpty() || key.threshold() > before.threshold();
+  }
+
+  private boolean demandsMore(String device) {
+    return (after.isLocked() && !before.isLocked())
+        || (after.isSelfGoverned() && !before.isSelfGoverned())
+        || (before.devices().contains(device) && after.quorum(device) > before.quorum(device));
   }
 
   private Optional<Risk> risk() {
@@ -176,7 +190,7 @@ public final class Survival {
 
   /** Returns true if the key survives on the shares and cards that have at least this sign. */
   private boolean suffices(Sign least) {
-    return (leaving.isEmpty() && thinned.stream().allMatch(device -> hasQuorum(device, least)))
+    return (!needsMoreOfTheRest() && thinned.stream().allMatch(device -> hasQuorum(device, least)))
         || after.devices().stream()
                 .filter(device -> share(device).isAtLeast(least) && hasQuorum(device, least))
                 .count()
@@ -185,7 +199,7 @@ public final class Survival {
 
   /** A missing share counts here, because a backup may bring it back. */
   private boolean couldServe(String device) {
-    return !needsCards(device)
+    return !(before.isSelfGoverned() || isLocked(device))
         || before.count(openers(device), name -> true) >= openersNeeded(device);
   }
 
@@ -208,7 +222,7 @@ public final class Survival {
     }
     Sign enough = servesAllOfTheLeavers(device) ? Sign.UNKNOWN : least;
     Predicate<String> counts = name -> card(name).isAtLeast(enough);
-    return (!isSelfGoverned()
+    return (!needsNewQuorum(device)
             || after.count(after.approvers(device), counts) >= after.quorum(device))
         && (!isLocked(device)
             || after.count(remainingOpeners(device), counts) >= openersNeeded(device));
@@ -221,6 +235,7 @@ public final class Survival {
     List<String> usable = isLocked(device) ? remainingOpeners(device) : after.approvers(device);
     int need = Math.max(after.quorum(device), isLocked(device) ? openersNeeded(device) : 0);
     return thinned.isEmpty()
+        && key.threshold() <= before.threshold()
         && leaving.stream()
             .allMatch(
                 old -> usable.containsAll(before.approvers(old)) && need <= before.quorum(old));
@@ -228,13 +243,12 @@ public final class Survival {
 
   /** Otherwise the admin key can give the key new approvers, whatever cards are lost. */
   private boolean needsCards(String device) {
-    return isSelfGoverned() || isLocked(device);
+    return needsNewQuorum(device) || isLocked(device);
   }
 
-  private boolean isSelfGoverned() {
-    return key.name().equals(RingRecord.SWA)
-        || ring.settings(key.name()).ownerConsent()
-        || (dealt && after.isLocked());
+  /** A lock that is made after the change takes the new cards and the new quorum. */
+  private boolean needsNewQuorum(String device) {
+    return after.isSelfGoverned() || (after.isLocked() && (dealt || demandsMore(device)));
   }
 
   private boolean isLocked(String device) {
@@ -272,7 +286,10 @@ public final class Survival {
 
   private List<String> cardsWith(String device, Sign sign) {
     return after
-        .people(isLocked(device) ? remainingOpeners(device) : after.approvers(device))
+        .people(
+            isLocked(device) && !demandsMore(device)
+                ? remainingOpeners(device)
+                : after.approvers(device))
         .filter(name -> card(name) == sign)
         .toList();
   }

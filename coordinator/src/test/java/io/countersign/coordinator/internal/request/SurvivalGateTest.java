@@ -17,10 +17,13 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.internal.node.KeptCard;
 import io.countersign.protocol.internal.unlock.Keepers;
+import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.LockState;
 import java.time.Duration;
@@ -126,6 +129,81 @@ class SurvivalGateTest {
     assertThatThrownBy(
             () -> ResolvedRequest.admitted(losing.signed(), Optional.of(losing.document()), ring))
         .hasMessageContaining("ring upgrade");
+  }
+
+  @Test
+  void aHigherQuorumNeedsProofOfThatManyCards() {
+    staff("shared");
+    var three =
+        new AccessPolicy.Key(
+            "swa", Map.of("device-1", 3, "device-2", 3, "device-3", 3), false, false, false, false);
+    Asked asked = ask(change().policy(policy -> policy.with(three)), "");
+
+    assertThat(missing(submit(asked, Mishap.NONE, "ada", "bo"))).contains("missing from cy;");
+    assertThat(submit(asked, Mishap.NONE, "ada", "bo", "cy").attempts()).isOne();
+  }
+
+  @Test
+  void aHigherThresholdNeedsProofOfTheCardsAtThatManyDevices() {
+    staff("sites");
+    Asked asked =
+        ask(
+            change()
+                .reshare("swa", 3, ReshareOrder.holders(ring.configuration(), ring.swa().record())),
+            "");
+
+    RequestBench bench =
+        submit(asked, Mishap.NONE, "a-device-1", "b-device-1", "a-device-2", "b-device-2");
+
+    assertThat(missing(bench)).contains("missing from a-device-3");
+  }
+
+  @Test
+  void aLockOrOwnerConsentNeedsProofOfTheCardsThatThenMatter() {
+    staff("shared");
+    Map<String, Integer> all = Map.of("device-1", 3, "device-2", 3, "device-3", 3);
+    people.take(
+        ring,
+        change()
+            .policy(
+                policy ->
+                    policy.with(new AccessPolicy.Key("main", all, false, false, false, false))));
+
+    for (RingChange change :
+        List.of(
+            change().custody(custody -> custody.withUnlock("main", Custody.Storage.REQUEST)),
+            change()
+                .policy(
+                    policy ->
+                        policy.with(
+                            new AccessPolicy.Key("main", all, false, false, false, true))))) {
+      assertThat(missing(submit(ask(change, ""), Mishap.NONE, "ada", "bo")))
+          .contains("key main could be lost", "missing from cy;");
+    }
+  }
+
+  @Test
+  void aCardThatIsDestroyedAfterItsApprovalNoLongerCounts() {
+    people.take(
+        ring,
+        new TestDelegation(people, ring)
+            .addHeld(people.handOver(ring, "bo", "cy"), "ada", "agents-1", DEVICES));
+    people.upgrade(ring);
+    Asked asked = ask(change().revoke("cy"), "");
+    RequestBench bench = submit(asked, Mishap.NONE, "ada");
+    String gone = "ada " + KeptCard.GONE.report(ring.agent("ada").orElseThrow().serial());
+    bench.nodeHealth.put(
+        "agents-1",
+        new Health.Node(
+            true,
+            bench.now,
+            bench.now,
+            new AgentProtocol.AgentState(2, "agents-1", List.of(gone), ring.sequence(), 1)));
+
+    approve(bench, asked, "bo");
+
+    assertThat(bench.attempts()).isZero();
+    assertThat(missing(bench)).contains("the card of ada is destroyed");
   }
 
   private void staff(String shape) {
@@ -253,18 +331,18 @@ class SurvivalGateTest {
     suffer(bench, mishap);
     for (String name : approvers) {
       if (!name.equals(mishap.party())) {
-        Decisions.Outcome outcome =
-            new Decisions(ring, bench.stored, bench.last.quorumView(), bench.now)
-                .of(
-                    asked.signed().id(),
-                    name,
-                    Approval.TYPE,
-                    asked.approvals().getOrDefault(name, ""));
-        assertThat(outcome.refused()).isEmpty();
-        bench.feed(new RequestInput.Decided(outcome.events()));
+        approve(bench, asked, name);
       }
     }
     return bench;
+  }
+
+  private void approve(RequestBench bench, Asked asked, String name) {
+    Decisions.Outcome outcome =
+        new Decisions(ring, bench.stored, bench.last.quorumView(), bench.now)
+            .of(asked.signed().id(), name, Approval.TYPE, asked.approvals().getOrDefault(name, ""));
+    assertThat(outcome.refused()).isEmpty();
+    bench.feed(new RequestInput.Decided(outcome.events()));
   }
 
   private void suffer(RequestBench bench, Mishap mishap) {

@@ -3,11 +3,13 @@ package io.countersign.admin.internal.change;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.device.LocalOrderSummary;
 import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.admin.internal.unlock.UnlockRequests;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.internal.status.OpenShares;
 import io.countersign.coordinator.internal.survival.Signs;
+import io.countersign.coordinator.internal.survival.Survival;
 import io.countersign.deploy.review.internal.Costs;
 import io.countersign.deploy.review.internal.Loss;
 import io.countersign.protocol.evidence.Configuration;
@@ -76,6 +78,22 @@ class LockChangesTest {
     assertThat(losses(after, new LocksView(List.of())))
         .extracting(Loss::phrase)
         .startsWith("perhaps lose key main for good");
+  }
+
+  @Test
+  void aRefreshOfARingOfMachinesCostsNothing() {
+    Configuration after = RingChange.of(ring).refresh("main").configuration(Instant.now());
+
+    assertThat(Survival.affected(ring, after)).isEmpty();
+    assertThat(
+            ChangeSummary.lines(
+                LossCheck.of(ring, after, Signs.NONE, Set.of()),
+                ring.configuration(),
+                after,
+                LocalOrderSummary::folded))
+        .first()
+        .asString()
+        .startsWith("Record 1 ");
   }
 
   private List<Loss> losses(Configuration after, LocksView locks, String... losing) {
