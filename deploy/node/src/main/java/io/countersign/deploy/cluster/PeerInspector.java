@@ -23,6 +23,7 @@ final class PeerInspector implements ObjIntConsumer<byte[]> {
   private final LinkWatch links;
   private final Handshakes handshakes = new Handshakes();
   private boolean hasAnswered;
+  private String name = "";
   private @Nullable Peer peer;
   private @Nullable FrameFilter filter;
 
@@ -42,6 +43,7 @@ final class PeerInspector implements ObjIntConsumer<byte[]> {
   public void accept(byte[] start, int length) {
     if (peer == null || filter == null) {
       Ring.Party party = party();
+      name = party.name();
       peer =
           peers.computeIfAbsent(
               party.name() + "@" + party.address(),
@@ -49,6 +51,9 @@ final class PeerInspector implements ObjIntConsumer<byte[]> {
       filter = new FrameFilter(peer);
     }
     try {
+      if (isSucceeded(ring, name)) {
+        throw new ForbiddenFrameException("a frame after its address went to another node");
+      }
       filter.check(start, length);
     } catch (ForbiddenFrameException e) {
       peer.warn(e, System.nanoTime());
@@ -62,6 +67,20 @@ final class PeerInspector implements ObjIntConsumer<byte[]> {
       }
       case OTHER -> {}
     }
+  }
+
+  /**
+   * Such a node cannot be downed by its address. It loses its open connections instead, and is then
+   * downed for its silence.
+   */
+  private static boolean isSucceeded(Ring ring, String node) {
+    return ring.party(node)
+        .filter(Ring.Party::revoked)
+        .filter(
+            old ->
+                ring.inForce(old.role()).stream()
+                    .anyMatch(next -> next.address().equals(old.address())))
+        .isPresent();
   }
 
   private Ring.Party party() {
