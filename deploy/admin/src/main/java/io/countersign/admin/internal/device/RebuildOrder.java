@@ -19,11 +19,10 @@ import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Rebuilding;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.RingFolder;
-import io.countersign.protocol.evidence.Delegations;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.InterimCoordinator;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.record.RingSites;
 import java.io.IOException;
@@ -67,10 +66,15 @@ public final class RebuildOrder {
       boolean served = isServed(session);
       Ring ring = session.ring();
       RebuildRequest request = RebuildRequest.read(file, ring);
+      if (!request.isListed(ring)) {
+        requireOneHost(ring, request.nodes());
+      }
       words.confirm(
           List.of(
               new WordsCheck.Claim(
-                  request.nodes().get(0).name(), request.words(), request.isListed(ring))),
+                  Names.listed(request.nodes().stream().map(JoinRequest::name).toList()),
+                  request.words(),
+                  request.isListed(ring))),
           listener);
       Optional<JoinRequest> interim =
           request
@@ -86,7 +90,7 @@ public final class RebuildOrder {
                           .isEmpty());
       if (interim.isPresent()) {
         if (served) {
-          throw notLost(interim.get().name());
+          throw notLost(interim.get().name(), Role.COORDINATOR);
         }
         Welcome welcome = Welcome.of(session, folder);
         ring.accept(InterimCoordinator.of(ring, interim.get().party()));
@@ -94,6 +98,32 @@ public final class RebuildOrder {
       }
       return new RebuildOrder(request);
     }
+  }
+
+  /** A host's operator vouches only for the nodes of that host, at the addresses that they have. */
+  static void requireOneHost(Ring ring, List<JoinRequest> nodes) {
+    List<Ring.Party> places = nodes.stream().map(node -> placeOf(ring, node)).toList();
+    for (Ring.Party one : places) {
+      for (Ring.Party other : places) {
+        if (!Rebuilding.areNeighbours(ring, one, other)) {
+          throw Names.refused(
+              "the request replaces %s and %s, which are on different hosts, so nothing was changed: get a request from each host's own operator"
+                  .formatted(one.name(), other.name()));
+        }
+      }
+    }
+  }
+
+  private static Ring.Party placeOf(Ring ring, JoinRequest node) {
+    return ring.parties(node.role()).stream()
+        .filter(old -> old.role() != Role.REQUESTER && old.address().equals(node.party().address()))
+        .filter(old -> old.name().equals(node.name()) || ring.party(node.name()).isEmpty())
+        .reduce((earlier, later) -> later)
+        .orElseThrow(
+            () ->
+                Names.refused(
+                    node.name()
+                        + " replaces no node at its address: repeat 'countersign node rebuild' with a new welcome file"));
   }
 
   private static boolean isServed(Session session) throws IOException, InterruptedException {
@@ -105,10 +135,13 @@ public final class RebuildOrder {
     }
   }
 
-  private static AdminException notLost(String node) {
+  private static AdminException notLost(String node, Role role) {
     return Names.refused(
         node
-            + " answers, so it is not lost, and nothing was changed: get the newest request from its host");
+            + " answers, so it is not lost, and nothing was changed: get the newest request from its host. If it is stolen, use "
+            + (role == Role.DEVICE
+                ? "'countersign member revoke', and 'countersign device replace' with a site at another address or port"
+                : "'countersign node install --interim-coordinator' here first"));
   }
 
   /** Has the record signed. The ring reshares by itself once a new device runs. */
@@ -120,7 +153,7 @@ public final class RebuildOrder {
       Optional<String> old = request.node(Role.DEVICE).map(device -> predecessor(ring, device));
       List<String> up = awaitDevices(updater, old);
       if (old.filter(up::contains).isPresent()) {
-        throw notLost(old.orElseThrow());
+        throw notLost(old.orElseThrow(), Role.DEVICE);
       }
       List<JoinRequest> others = new ArrayList<>(request.nodes());
       if (old.isPresent()) {
@@ -184,24 +217,21 @@ public final class RebuildOrder {
   }
 
   /**
-   * Gives a node its new keys, and returns warnings. The cards that it held end with the old ones.
+   * Gives a node its new keys, and returns warnings. The cards that it held or served end with the
+   * old ones.
    */
-  private static List<String> giveKeys(Ring ring, RingChange change, JoinRequest node) {
-    RingRecord.PartyEntry old = PartyChanges.replaceable(ring, node.name());
-    if (node.role() == Role.REQUESTER || !old.address().equals(node.party().address())) {
-      throw Names.refused(
-          node.name()
-              + " is no node at that address: repeat 'countersign node rebuild' with a new welcome file");
-    }
+  static List<String> giveKeys(Ring ring, RingChange change, JoinRequest node) {
+    PartyChanges.replaceable(ring, node.name());
     change.put(node.party());
     List<String> warnings = new ArrayList<>();
-    for (Delegations.Held held : ring.policy().delegations().held()) {
-      if (held.nodes().contains(node.name())
-          && ring.agent(held.name()).filter(one -> !one.revoked()).isPresent()) {
-        change.revoke(held.name());
+    for (AccessPolicy.Person person : ring.policy().people()) {
+      String name = person.name();
+      if (ring.policy().delegations().trustedBy(name).contains(node.name())
+          && ring.agent(name).filter(one -> !one.revoked()).isPresent()) {
+        change.revoke(name);
         warnings.add(
-            "%s is revoked, because %s held the card. To keep the name, run 'countersign member replace-card' first."
-                .formatted(held.name(), node.name()));
+            "%s is revoked, because %s had the card or console account. To keep the name, run 'countersign member replace-card' first."
+                .formatted(name, node.name()));
       }
     }
     ring.agentsAt(node.name()).stream()
