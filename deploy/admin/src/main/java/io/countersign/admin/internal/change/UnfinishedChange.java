@@ -67,7 +67,7 @@ public record UnfinishedChange(
                 drop));
       }
     }
-    return new Assessment(assessment.margins(), own).with(others);
+    return new Assessment(assessment.margins(), own, assessment.parties()).with(others);
   }
 
   static Path directory(RingFolder folder) {
