@@ -77,6 +77,31 @@ class PackagedLauncherTest {
   }
 
   @Test
+  void rootIsGivenUpWhereverALinkOfTheServiceUserPoints() throws Exception {
+    Path own = Files.createDirectory(home.resolve("own"));
+    Files.createFile(own.resolve("node.conf"));
+    Files.createSymbolicLink(Files.createDirectory(home.resolve("theirs")).resolve("fra"), own);
+    Files.createSymbolicLink(home.resolve("indirect"), Path.of("theirs/fra"));
+    Path launcher = home.resolve("bin/countersign");
+    Path setsid = Files.writeString(home.resolve("bin/setsid"), "#!/bin/sh\necho \"$*\"\n");
+    assertThat(setsid.toFile().setExecutable(true)).isTrue();
+    String asRootOnASite =
+        """
+        cd '%1$s/theirs' && PATH='%1$s/bin':$PATH
+        id() { echo 0; }
+        stat() { case $* in */var/lib/countersign) echo countersign ;; *) echo root ;; esac; }
+        namei() { command namei "$@" | sed 's/d .* theirs$/d countersign countersign theirs/'; }
+        """;
+    Files.writeString(launcher, asRootOnASite.formatted(home) + Files.readString(launcher));
+
+    for (String folder : List.of("fra", home + "/indirect")) {
+      assertThat(run("C", "node run --conf " + folder + "/node.conf"))
+          .contains("--reuid=countersign");
+    }
+    assertThat(run("C", "node run --conf " + own + "/node.conf")).contains("deploy.Main");
+  }
+
+  @Test
   void prepareDoesNothingElse() throws Exception {
     assertThat(run("C", "--prepare")).contains("preparing class data").doesNotContain("Main");
     assertThat(home.resolve("countersign.jsa")).exists();

@@ -38,6 +38,12 @@ final class RootLine {
   private static final Pattern OWN =
       Pattern.compile("(up|demo|lab|drill|bench|ceremony|ring (create|init|ceremony))( .*)?");
 
+  /** They do nothing without a card. */
+  private static final Pattern WITH_CARD =
+      Pattern.compile(
+          "approve|refuse|inbox|card .*|backup release|(request )?withdraw|(ring )?rehearse|.*satellite (on|off)");
+
+  private static final String CONNECTION = "COUNTERSIGN_CONNECTION";
   private static final Set<String> INSTALLING = Set.of("node install", "backup restore", "restore");
   private static final Pattern KEPT =
       Pattern.compile("--(home|conf|to-file|to-credential|socket|console-.*|tls-.*|database-ca.*)");
@@ -98,7 +104,9 @@ final class RootLine {
     if (chosen.isPresent()) {
       return SiteHome.containing(Path.of(chosen.get()));
     }
-    if (OWN.matcher(name).matches() || option("--connection").isPresent()) {
+    if (OWN.matcher(name).matches()
+        || option("--connection").isPresent()
+        || (variables().containsKey(CONNECTION) && variable(CONNECTION).isPresent())) {
       return Optional.empty();
     }
     boolean begins =
@@ -111,10 +119,41 @@ final class RootLine {
         begins);
   }
 
+  /** Returns the variables whose files the command needs. The service user gets no others. */
+  Map<String, Use> variables() {
+    Map<String, Use> needed = new HashMap<>();
+    if (parsed.hasMatchedOption("--card")
+        || parsed.hasMatchedOption("--connection")
+        || WITH_CARD.matcher(name).matches()) {
+      Map.of(
+              "--card",
+              "COUNTERSIGN_CARD",
+              "--pin-file",
+              "COUNTERSIGN_PIN_FILE",
+              "--connection",
+              CONNECTION)
+          .forEach(
+              (option, variable) -> {
+                if (parsed.commandSpec().findOption(option) != null
+                    && !parsed.hasMatchedOption(option)) {
+                  needed.put(variable, use(option));
+                }
+              });
+    }
+    return needed;
+  }
+
   private int runAt(SystemPlace place) throws IOException, InterruptedException {
     Map<String, Object> before = SiteHome.installed(place.home());
     int exit;
-    try (UnprivilegedRun run = new UnprivilegedRun(place)) {
+    try (UnprivilegedRun run = new UnprivilegedRun(place, DefaultOutputs.of(name, words))) {
+      for (Map.Entry<String, Use> one : variables().entrySet()) {
+        String value = variable(one.getKey()).orElse("");
+        if (!value.isEmpty()) {
+          run.export(
+              one.getKey(), value.startsWith("pkcs11:") ? value : run.lend(value, one.getValue()));
+        }
+      }
       if (name.equals("doctor")) {
         run.export(UnitReport.VARIABLE, UnitReport.ofHost(place.home()).text());
       }

@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.site;
 
 import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.internal.PathControl;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -17,23 +18,29 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Stands in for the caller's directories while a command runs as the service user, who cannot enter
  * them. It has copies of the named files under their own paths, and root carries the results back.
- * The service user may be hostile, so root follows no link here and replaces only named outputs.
+ * The service user may be hostile, so root follows no link here and delivers only expected files.
  */
 public final class CallerFiles implements Closeable {
   private static final LinkOption NO_LINKS = LinkOption.NOFOLLOW_LINKS;
 
+  private final String user;
+  private final Predicate<String> expected;
   private final Path outer;
   private final Path root;
   private final Set<Path> folders = new HashSet<>();
   private final Set<Path> inputs = new HashSet<>();
   private final Set<Path> outputs = new HashSet<>();
 
-  public CallerFiles(Path temporary) throws IOException {
+  /** Takes the test for the names of files that the command writes without being told to. */
+  public CallerFiles(Path temporary, String user, Predicate<String> expected) throws IOException {
+    this.user = user;
+    this.expected = expected;
     outer = Files.createTempDirectory(temporary.toRealPath(), "countersign-");
     root = Files.createDirectory(outer.resolve("files"));
     setMode(root, "rwx------");
@@ -48,7 +55,7 @@ public final class CallerFiles implements Closeable {
     return Path.of(prefix() + original);
   }
 
-  /** Returns the stand-in of a directory that may receive new files. */
+  /** Returns the stand-in of a directory that may receive expected files. */
   public Path folder(Path original) throws IOException {
     folders.add(original);
     return Files.createDirectories(copyOf(original));
@@ -58,13 +65,16 @@ public final class CallerFiles implements Closeable {
   public Path input(Path original) throws IOException {
     Path parent = original.resolveSibling("");
     if (parent.isAbsolute() && Files.isDirectory(parent)) {
-      folder(parent);
+      Files.createDirectories(copyOf(parent));
     }
     copy(original);
     return copyOf(original);
   }
 
   private void copy(Path original) throws IOException {
+    if (PathControl.of(original, user) != PathControl.CALLER) {
+      return;
+    }
     if (Files.isDirectory(original)) {
       Files.createDirectories(copyOf(original));
       for (Path entry : entries(original)) {
@@ -79,15 +89,31 @@ public final class CallerFiles implements Closeable {
 
   /** Returns the stand-in of a file that may be replaced, or of a directory that may be filled. */
   public Path output(Path original) throws IOException {
+    if (PathControl.of(original, user) == PathControl.CALLER
+        && Files.isDirectory(original)
+        && !entries(original).isEmpty()) {
+      return folder(original);
+    }
     outputs.add(original);
-    return Files.isDirectory(original) ? folder(original) : input(original);
+    return input(original);
+  }
+
+  /** Adds the public results of an earlier run, which the command decides whether to replace. */
+  public void earlierResults(Path folder) throws IOException {
+    for (Path file : entries(folder)) {
+      if (file.toString().matches(".*\\.(join|welcome|connection|request|[ck]rl)")
+          && isExpected(file)
+          && Files.isRegularFile(file, NO_LINKS)) {
+        output(file);
+      }
+    }
   }
 
   /** Opens the copies to a user. Nothing may be added afterwards. */
-  public void handTo(UserPrincipal user) throws IOException {
+  public void handTo(UserPrincipal owner) throws IOException {
     try (Stream<Path> all = Files.walk(root)) {
       for (Path one : all.toList()) {
-        Files.setOwner(one, user);
+        Files.setOwner(one, owner);
       }
     }
     setMode(outer, "rwx--x--x");
@@ -96,19 +122,22 @@ public final class CallerFiles implements Closeable {
   /**
    * Carries the results back, and returns those that it may not write.
    *
-   * @param force whether files that were not named may be replaced
+   * @param force whether expected files that were not named may be replaced
    */
   public List<Path> collect(UserPrincipal owner, boolean force) throws IOException {
     List<Path> refused = new ArrayList<>();
     for (Path copy : takeBack(root)) {
       Path original = Path.of("/").resolve(root.relativize(copy));
       boolean named = outputs.contains(original);
-      if (Files.isDirectory(copy, NO_LINKS) || (inputs.contains(original) && !named)) {
+      boolean lock = copy.getFileName().toString().matches("\\..*\\.lock");
+      if (lock || Files.isDirectory(copy, NO_LINKS) || (inputs.contains(original) && !named)) {
         continue;
       }
       boolean plain =
           Files.isRegularFile(copy, NO_LINKS) && Files.getAttribute(copy, "unix:nlink").equals(1);
-      if (!plain || !(named || isExpected(original))) {
+      if (!plain
+          || !(named || isExpected(original))
+          || PathControl.of(original, user).isRedirectable()) {
         refused.add(original);
       } else if (!Files.isRegularFile(original) || Files.mismatch(copy, original) >= 0) {
         if (named || force || !Files.exists(original, NO_LINKS)) {
@@ -123,13 +152,26 @@ public final class CallerFiles implements Closeable {
 
   /** Hidden files configure the caller's programs. */
   private boolean isExpected(Path file) {
-    return Stream.concat(
-            folders.stream().filter(file.resolveSibling("")::equals),
-            outputs.stream().filter(output -> !folders.contains(output) && file.startsWith(output)))
-        .anyMatch(base -> !("/" + base.relativize(file)).contains("/."));
+    String name = file.getFileName().toString();
+    if (!name.startsWith(".")
+        && expected.test(name)
+        && (folders.contains(file.resolveSibling("")) || isBesideItsInput(file))) {
+      return true;
+    }
+    return outputs.stream()
+        .anyMatch(base -> file.startsWith(base) && !("/" + base.relativize(file)).contains("/."));
   }
 
-  private static void deliver(Path copy, Path original, UserPrincipal owner) throws IOException {
+  private boolean isBesideItsInput(Path file) {
+    return Stream.concat(inputs.stream(), outputs.stream())
+        .anyMatch(named -> stem(named).equals(stem(file)));
+  }
+
+  private static String stem(Path file) {
+    return file.toString().replaceFirst("\\.[^/]*$", "");
+  }
+
+  private void deliver(Path copy, Path original, UserPrincipal owner) throws IOException {
     Path parent = original.resolveSibling("");
     create(parent, owner);
     Path part = Files.createTempFile(parent, ".countersign-", "");
@@ -142,7 +184,8 @@ public final class CallerFiles implements Closeable {
       mode.retainAll(Files.getPosixFilePermissions(copy));
       var view = Files.getFileAttributeView(part, PosixFileAttributeView.class, NO_LINKS);
       view.setPermissions(mode);
-      view.setOwner(Files.exists(original) ? Files.getOwner(original) : owner);
+      view.setOwner(
+          PathControl.of(original, user) == PathControl.CALLER ? Files.getOwner(original) : owner);
       Files.move(part, original, StandardCopyOption.ATOMIC_MOVE);
       PrivateFiles.sync(parent);
     } finally {
@@ -150,10 +193,13 @@ public final class CallerFiles implements Closeable {
     }
   }
 
-  private static void create(Path folder, UserPrincipal owner) throws IOException {
-    if (!Files.isDirectory(folder)) {
+  /** Fails if the user has made one of the directories first. */
+  private void create(Path folder, UserPrincipal owner) throws IOException {
+    if (PathControl.of(folder, user) != PathControl.CALLER) {
       create(folder.resolveSibling(""), owner);
-      setMode(Files.createDirectory(folder), "rwx------");
+      Files.createDirectory(
+          folder,
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       Files.setOwner(folder, owner);
     }
   }

@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.site;
 
+import io.countersign.deploy.local.internal.PathControl;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.evidence.Name;
 import java.io.IOException;
@@ -30,7 +31,11 @@ public final class SiteHome {
         }
       }
     }
-    return Optional.empty();
+    // The user may have pointed a link on the way elsewhere for the moment.
+    SystemPlace place = SystemPlace.PACKAGED;
+    return place.isOpenTo("root") && PathControl.of(path, place.user()) == PathControl.USER
+        ? Optional.of(place)
+        : Optional.empty();
   }
 
   /**

@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.internal.LentFiles;
+import io.countersign.deploy.local.internal.PathControl;
 import io.countersign.deploy.local.internal.PipedProcess;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.internal.text.Causes;
@@ -12,13 +13,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** One command of root's, run as the owner of the nodes, with the files that it names. */
@@ -43,18 +44,20 @@ public final class UnprivilegedRun implements Closeable {
 
   private static final Pattern PASSED_ON =
       Pattern.compile(
-          "LANG|LC_[A-Z]+|TZ|TERM|PATH|NO_COLOR|CREDENTIALS_DIRECTORY|COUNTERSIGN_.*|(?i:.*_proxy)");
+          "LANG|LC_[A-Z]+|TZ|TERM|PATH|NO_COLOR|CREDENTIALS_DIRECTORY|COUNTERSIGN_(?!CARD$|PIN_FILE$|CONNECTION$).*|(?i:.*_proxy)");
   private static final int HEAP_MIB = 512;
 
   private final SystemPlace place;
   private final Path here = Path.of("").toAbsolutePath();
-  private final CallerFiles files = new CallerFiles(Path.of("/var/tmp"));
+  private final CallerFiles files;
   private final LentFiles secrets;
   private final Map<String, String> environment = new HashMap<>();
   private volatile boolean undelivered;
 
-  public UnprivilegedRun(SystemPlace place) throws IOException {
+  /** Takes the test for the names of files that the command writes without being told to. */
+  public UnprivilegedRun(SystemPlace place, Predicate<String> expected) throws IOException {
     this.place = place;
+    files = new CallerFiles(Path.of("/var/tmp"), place.user(), expected);
     secrets = new LentFiles(place.user());
     Runtime.getRuntime().addShutdownHook(new Thread(this::close));
   }
@@ -87,14 +90,7 @@ public final class UnprivilegedRun implements Closeable {
 
   /** Root opens nothing below a directory in which the user could have put a link. */
   private boolean isUsers(Path path) throws IOException {
-    for (Path one = path; one != null; one = one.getParent()) {
-      if (Files.exists(one, LinkOption.NOFOLLOW_LINKS)
-          && (Files.getOwner(one, LinkOption.NOFOLLOW_LINKS).getName().equals(place.user())
-              || (Files.exists(one) && Files.getOwner(one).getName().equals(place.user())))) {
-        return true;
-      }
-    }
-    return false;
+    return PathControl.of(path, place.user()).isRedirectable();
   }
 
   private boolean isOpen(Path path, Use use) throws IOException, InterruptedException {
@@ -111,27 +107,16 @@ public final class UnprivilegedRun implements Closeable {
   public int run(List<String> arguments, Launcher launcher)
       throws IOException, InterruptedException {
     for (Map.Entry<String, String> one : System.getenv().entrySet()) {
-      String name = one.getKey();
-      String value = one.getValue();
-      if (PASSED_ON.matcher(name).matches()) {
-        boolean file =
-            name.matches(".*_(FILE|CARD|CONNECTION)")
-                && !value.isEmpty()
-                && Files.exists(Path.of(value));
-        environment.putIfAbsent(
-            name, file ? lend(value, name.endsWith("CARD") ? Use.WRITE : Use.SECRET) : value);
+      if (PASSED_ON.matcher(one.getKey()).matches()) {
+        environment.putIfAbsent(one.getKey(), one.getValue());
       }
     }
     export("HOME", place.home().toString());
     export("COUNTERSIGN_HOME", place.home().toString());
-    Path directory = isUsers(here) ? here : files.folder(here);
-    // Commands write these without being given their names, and decide whether to replace them.
-    try (var earlier = Files.newDirectoryStream(here, "{*.join,*.welcome,restore.request}")) {
-      for (Path file : earlier) {
-        if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) && !isUsers(file)) {
-          files.output(file);
-        }
-      }
+    Path directory = here;
+    if (!isUsers(here)) {
+      directory = files.folder(here);
+      files.earlierResults(here);
     }
     files.handTo(user(place.user()));
     List<String> command = new ArrayList<>(place.dropping());
@@ -150,7 +135,7 @@ public final class UnprivilegedRun implements Closeable {
       if (refused.isEmpty()) {
         return;
       }
-      cause = refused + " exist already, or are not ordinary results";
+      cause = refused + " exist already, or are not expected from this command";
     } catch (IOException e) {
       cause = Causes.of(e);
     }

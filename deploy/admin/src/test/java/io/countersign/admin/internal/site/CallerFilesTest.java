@@ -2,9 +2,12 @@ package io.countersign.admin.internal.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.deploy.local.internal.LentFiles;
+import io.countersign.deploy.local.internal.PathControl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,11 +17,70 @@ class CallerFilesTest {
   @TempDir private Path temporary;
 
   @Test
+  void forceCoversOnlyTheCommandsOwnNames() throws IOException {
+    Path sources = Files.createDirectory(caller.resolve("sources"));
+    for (String name : List.of("a.sig", "profile", "team.welcome", "sources/b")) {
+      Files.writeString(caller.resolve(name), "old");
+    }
+    try (CallerFiles files = new CallerFiles(temporary, "nobody", name -> name.endsWith(".sig"))) {
+      Path copy = files.output(caller);
+      files.input(sources.resolve("b"));
+      files.earlierResults(caller);
+      for (String name :
+          List.of("a.sig", "profile", "team.welcome", "fresh", "sources/b.sig", "sources/c.sig")) {
+        Files.writeString(copy.resolve(name), "new");
+      }
+      assertThat(files.collect(Files.getOwner(caller), /* force= */ true))
+          .map(file -> caller.relativize(file).toString())
+          .containsExactlyInAnyOrder("profile", "team.welcome", "fresh", "sources/c.sig");
+    }
+    assertThat(caller.resolve("a.sig")).hasContent("new");
+  }
+
+  @Test
+  void deliversNothingThroughADirectoryThatAppearedDuringTheRun(@TempDir Path elsewhere)
+      throws IOException {
+    Path out = caller.resolve("out");
+    try (CallerFiles files = new CallerFiles(temporary, "nobody", name -> false)) {
+      Files.createFile(Files.createDirectories(files.output(out).resolve("x")).resolve("a"));
+      Files.createSymbolicLink(shared(out).resolve("x"), elsewhere);
+      assertThat(files.collect(Files.getOwner(caller), /* force= */ true))
+          .containsExactly(out.resolve("x/a"));
+    }
+    assertThat(elsewhere).isEmptyDirectory();
+  }
+
+  @Test
+  void copiesNothingThatTheUserCouldRedirect() throws IOException {
+    Path secret = Files.writeString(caller.resolve("secret"), "text");
+    Path open = shared(caller.resolve("open"));
+    Files.createFile(open.resolve("file"));
+    Path link = Files.createSymbolicLink(open.resolve("link"), secret);
+    Path indirect = Files.createSymbolicLink(caller.resolve("indirect"), Path.of("open/link"));
+    try (CallerFiles files = new CallerFiles(temporary, "nobody", name -> false);
+        LentFiles lent = new LentFiles("nobody")) {
+      for (Path path : List.of(link, indirect)) {
+        assertThat(files.input(path)).doesNotExist();
+        assertThat(lent.copy(path)).isEqualTo(path);
+      }
+      assertThat(files.input(caller).resolve("open/file")).doesNotExist();
+    }
+    assertThat(PathControl.of(secret, Files.getOwner(caller).getName()))
+        .isEqualTo(PathControl.USER);
+    assertThat(PathControl.of(Path.of("/dev/stdin"), "nobody")).isEqualTo(PathControl.CALLER);
+  }
+
+  private static Path shared(Path folder) throws IOException {
+    return Files.setPosixFilePermissions(
+        Files.createDirectory(folder), PosixFilePermissions.fromString("rwxrwxrwx"));
+  }
+
+  @Test
   void deliversOnlyPlainNewFilesAndNamedOutputs() throws IOException {
     for (String name : List.of("input", "output", "other")) {
       Files.writeString(caller.resolve(name), "old");
     }
-    try (CallerFiles files = new CallerFiles(temporary)) {
+    try (CallerFiles files = new CallerFiles(temporary, "nobody", name -> true)) {
       Path copy = files.folder(caller);
       assertThat(files.input(caller.resolve("input"))).hasContent("old");
       files.output(caller.resolve("output"));

@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
@@ -23,8 +24,15 @@ public final class LentFiles implements Closeable {
     this.user = user;
   }
 
-  /** Returns a copy of a file or pipe. */
+  /** Returns a copy of a file or pipe, or its own path if root must not open it for the user. */
   public Path copy(Path file) throws IOException {
+    PathControl control = PathControl.of(file, user);
+    if (control == PathControl.MISSING) {
+      throw new NoSuchFileException(file.toString());
+    }
+    if (control.isRedirectable()) {
+      return file.toAbsolutePath();
+    }
     Path folder =
         Files.createTempDirectory(
             Files.isWritable(RUN) ? RUN : Path.of(System.getProperty("java.io.tmpdir")),

@@ -157,10 +157,10 @@ public final class DeviceJoin {
     return ExitCode.DONE.code();
   }
 
-  private OutputFile file(HomeOptions options, String stem, Newcomer device) {
+  private OutputFile file(HomeOptions options, String stem, Newcomer device) throws IOException {
     OutputFile file =
         OutputFile.of(
-                output.isEmpty() ? OutputFile.derived(stem + ".join") : output,
+                ServiceUser.output(output.isEmpty() ? OutputFile.derived(stem + ".join") : output),
                 OutputFile.Existing.KEEP,
                 List.of())
             .apartFromJson(options.json());

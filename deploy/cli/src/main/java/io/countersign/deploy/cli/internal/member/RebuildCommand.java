@@ -111,9 +111,11 @@ public final class RebuildCommand implements Callable<Integer> {
     return exit;
   }
 
-  private OutputFile output() {
+  private OutputFile output() throws IOException {
     return OutputFile.of(
-        OutputFile.derived(lost + ".rebuild"), OutputFile.Existing.KEEP, List.of(file));
+        ServiceUser.output(OutputFile.derived(lost + ".rebuild")),
+        OutputFile.Existing.KEEP,
+        List.of(file));
   }
 
   private void complete(Path home, HostRebuild.Result result)

@@ -1,12 +1,15 @@
 package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.site.Units;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.local.JavaCommand;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.LentFiles;
+import io.countersign.deploy.local.internal.PathControl;
 import io.countersign.deploy.local.internal.PipedProcess;
 import io.countersign.deploy.local.internal.SystemPlace;
 import java.io.IOException;
@@ -53,6 +56,20 @@ public record ServiceUser(CommandSpec spec, List<String> command) {
   public static boolean isNeededFor(Path home) throws IOException {
     return SystemPlace.forHome(home).isPresent()
         && SystemPlace.PACKAGED.asUser(caller(), Map.of(), List.of()).isPresent();
+  }
+
+  /** Returns the name of a file that this process writes, unless root would be open to a link. */
+  static String output(String name) throws IOException {
+    SystemPlace system = SystemPlace.PACKAGED;
+    if (!name.equals("-")
+        && isNeededFor(system.home())
+        && PathControl.of(Path.of(name), system.user()).isRedirectable()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "root does not write %s, because the user %s could redirect it: use a directory of your own"
+              .formatted(name, system.user()));
+    }
+    return name;
   }
 
   /** Returns true if root has started this process for a part of its command. */

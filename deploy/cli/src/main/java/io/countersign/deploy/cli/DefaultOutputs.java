@@ -1,0 +1,54 @@
+package io.countersign.deploy.cli;
+
+import static java.util.Map.entry;
+
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/** The files that commands write without being given their names. Root accepts no others. */
+final class DefaultOutputs {
+  /** From a command's last words, in each spelling, to file names. WORD is a typed name. */
+  private static final Map<String, String> NAMES =
+      Map.ofEntries(
+          entry("node new|join", "WORD\\.join"),
+          entry(
+              "(node|device) (add|replace)|(add|replace)-(node|device|requester)|welcome|address",
+              ".+\\.(welcome|connection)"),
+          entry("connection", ".+\\.connection"),
+          entry("invite", "WORD\\.invitation"),
+          entry("token create", "WORD\\.token"),
+          entry("card (new|adopt|enrol)|consent", "WORD\\.card|.+\\.enrol"),
+          entry("member add|add-agent|replace-card", ".+\\.pem"),
+          entry("backup( seal)?", ".+\\.(backup|welcome)"),
+          entry("backup release", ".+\\.piece"),
+          entry("restore", "restore\\.request"),
+          entry("evidence", ".+\\.evidence"),
+          entry("ca (crl|revoke)", ".+\\.[ck]rl"),
+          entry("ca ocsp", "\\p{XDigit}+\\.der"),
+          entry("sign|download|combine", ".+\\.(sig|asc|p7s|jws|evidence)"),
+          entry("^release|fetch", ".+\\.bundle"),
+          entry("release latest", ".+\\.latest"),
+          entry("release trust", "trust\\.jwks"),
+          entry("do", "WORD\\.(enc|sig|mac|out)"));
+
+  private DefaultOutputs() {}
+
+  /** Returns the test for the names of a command's files. */
+  static Predicate<String> of(String command, List<String> words) {
+    List<String> typed =
+        words.stream()
+            .map(word -> word.replaceFirst("^--[^=]*=", "").replaceFirst(".*/", ""))
+            .toList();
+    String any = typed.stream().map(Pattern::quote).collect(Collectors.joining("|", "(", ")"));
+    Predicate<String> decrypted =
+        name ->
+            command.endsWith("do") && words.contains("decrypt") && typed.contains(name + ".enc");
+    return NAMES.entrySet().stream()
+        .filter(row -> command.matches("(.* )?(" + row.getKey() + ")"))
+        .map(row -> Pattern.compile(row.getValue().replace("WORD", any)).asMatchPredicate())
+        .reduce(decrypted, Predicate::or);
+  }
+}

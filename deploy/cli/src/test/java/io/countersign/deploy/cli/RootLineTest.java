@@ -1,0 +1,65 @@
+package io.countersign.deploy.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+class RootLineTest {
+  private static final Pattern DEFAULT = Pattern.compile("[Dd]efault: [A-Z-]+(\\.[a-z]+)");
+
+  @Test
+  void onlyACommandThatUsesACardGetsThatOfTheEnvironment() {
+    for (String line : List.of("doctor", "status", "backup seal fra", "backup restore a.backup")) {
+      assertThat(variables(line)).as(line).isEmpty();
+    }
+    assertThat(variables("backup restore a.backup --card a.card"))
+        .contains("COUNTERSIGN_PIN_FILE")
+        .doesNotContain("COUNTERSIGN_CARD");
+    assertThat(variables("backup release restore.request"))
+        .contains("COUNTERSIGN_CARD", "COUNTERSIGN_PIN_FILE");
+    assertThat(variables("doctor --card a.card --pin-file pin"))
+        .containsExactly("COUNTERSIGN_CONNECTION");
+  }
+
+  private static Set<String> variables(String line) {
+    String[] words = line.split(" ", -1);
+    return new RootLine(CountersignCommand.commandLine(words).parseArgs(words))
+        .variables()
+        .keySet();
+  }
+
+  @Test
+  void aCommandDeliversOnlyItsOwnFiles() {
+    List<String> names = List.of("ld.so.preload", "fra.join", "ams.join", "team.welcome", "fra.sh");
+    for (String command : List.of("doctor", "status", "node update", "node install")) {
+      assertThat(names).noneMatch(DefaultOutputs.of(command, List.of("fra")));
+    }
+    assertThat(names)
+        .filteredOn(DefaultOutputs.of("node new", List.of("fra")))
+        .containsExactly("fra.join");
+  }
+
+  @Test
+  void everyDefaultOutputInTheHelpIsDelivered() {
+    assertThat(undelivered(CountersignCommand.commandLine())).isEmpty();
+  }
+
+  private static Stream<String> undelivered(CommandLine line) {
+    CommandSpec spec = line.getCommandSpec();
+    String name = spec.qualifiedName().replaceFirst("^countersign ?", "");
+    return Stream.concat(
+        spec.options().stream()
+            .filter(option -> option.longestName().equals("--output"))
+            .flatMap(option -> DEFAULT.matcher(String.join(" ", option.description())).results())
+            .map(found -> "a" + found.group(1))
+            .filter(DefaultOutputs.of(name, List.of("a")).negate())
+            .map(file -> name + ": " + file),
+        line.getSubcommands().values().stream().flatMap(RootLineTest::undelivered));
+  }
+}
