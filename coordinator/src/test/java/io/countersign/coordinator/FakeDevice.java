@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.internal.x509.CopyMessage;
 import io.countersign.protocol.internal.x509.CrlContents;
 import io.countersign.protocol.internal.x509.SignedDer;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
@@ -94,11 +95,12 @@ public final class FakeDevice {
     if (message instanceof DeviceProtocol.AskLocks) {
       return new DeviceProtocol.Locks(List.of());
     }
-    if (message instanceof DeviceProtocol.AskCopies m) {
-      return new DeviceProtocol.CopiesKept(m.id(), 0, 0, Octets.EMPTY);
+    CopyMessage copying = DeviceProtocol.enclosed(message, CopyMessage.class).orElse(null);
+    if (copying instanceof CopyMessage.AskCopies m) {
+      return DeviceProtocol.enclose(new CopyMessage.CopiesKept(m.id(), 0, 0, Octets.EMPTY));
     }
-    if (message instanceof DeviceProtocol.KeepCopies m) {
-      return new DeviceProtocol.CopiesKept(m.id(), -1, 0, Octets.EMPTY);
+    if (copying instanceof CopyMessage.KeepCopies m) {
+      return DeviceProtocol.enclose(new CopyMessage.CopiesKept(m.id(), -1, 0, Octets.EMPTY));
     }
     if (message instanceof DeviceProtocol.AskCrl m) {
       return new DeviceProtocol.CrlKnown(m.id(), "-1", Octets.EMPTY, 0, List.of());

@@ -33,6 +33,7 @@ import io.countersign.device.internal.log.CertificateCopies;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.internal.node.RecordBacklog;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.internal.x509.CopyMessage;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogHead;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
@@ -224,16 +225,25 @@ public final class SigningDevice {
           () -> front.tell(new DeviceFront.Answer(asked.from(), storedRecord(ask.sequence()))));
       return Behaviors.same();
     }
-    if (asked.message() instanceof DeviceProtocol.KeepCopies keep) {
+    CopyMessage copying = DeviceProtocol.enclosed(asked.message(), CopyMessage.class).orElse(null);
+    if (copying instanceof CopyMessage.KeepCopies keep) {
       resharing
           .thread()
-          .execute(() -> front.tell(new DeviceFront.Answer(asked.from(), copies.keep(keep))));
+          .execute(
+              () ->
+                  front.tell(
+                      new DeviceFront.Answer(
+                          asked.from(), DeviceProtocol.enclose(copies.keep(keep)))));
       return Behaviors.same();
     }
-    if (asked.message() instanceof DeviceProtocol.AskCopies ask) {
+    if (copying instanceof CopyMessage.AskCopies ask) {
       resharing
           .thread()
-          .execute(() -> front.tell(new DeviceFront.Answer(asked.from(), copies.read(ask))));
+          .execute(
+              () ->
+                  front.tell(
+                      new DeviceFront.Answer(
+                          asked.from(), DeviceProtocol.enclose(copies.read(ask)))));
       return Behaviors.same();
     }
     if (asked.message() instanceof DeviceProtocol.AskSources) {

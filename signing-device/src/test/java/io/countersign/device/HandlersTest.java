@@ -42,9 +42,7 @@ class HandlersTest {
             DeviceProtocol.Vetoed.class,
             DeviceProtocol.Revoked.class,
             DeviceProtocol.CrlKnown.class,
-            DeviceProtocol.KeepCopies.class,
-            DeviceProtocol.AskCopies.class,
-            DeviceProtocol.CopiesKept.class,
+            DeviceProtocol.enclose("").getClass(),
             DeviceProtocol.AskLocks.class, // The unlock desk answers these three.
             DeviceProtocol.Unlock.class,
             DeviceProtocol.Relock.class,

@@ -18,6 +18,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts.Commit;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.internal.x509.CopyMessage;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.testing.RecordRequests;
 import io.countersign.protocol.testing.TestPeople;
@@ -100,6 +101,15 @@ class ReshareDeviceTest {
   @AfterEach
   void shutDown() {
     kit.shutdownTestKit();
+  }
+
+  @Test
+  void aDeviceWithoutADirectoryForCopiesSaysThatItKeepsNone() throws Exception {
+    start(4);
+    DeviceProtocol keep =
+        DeviceProtocol.enclose(new CopyMessage.KeepCopies(9, "main", Octets.EMPTY));
+    assertThat(DeviceProtocol.enclosed(ask("device-4", keep), CopyMessage.class))
+        .contains(new CopyMessage.CopiesKept(9, -1, 0, Octets.EMPTY));
   }
 
   @Test

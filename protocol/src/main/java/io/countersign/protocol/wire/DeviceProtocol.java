@@ -8,6 +8,7 @@ import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,50 @@ import org.jspecify.annotations.Nullable;
  * <p>{@code request} is always the 32-byte request id, and {@code header} the 32-byte hash H of the
  * session header.
  */
-public sealed interface DeviceProtocol extends WireMessage {
+public sealed interface DeviceProtocol extends WireMessage
+    permits DeviceProtocol.Prepare,
+        DeviceProtocol.PrepareUse,
+        DeviceProtocol.Voted,
+        DeviceProtocol.SignPartially,
+        DeviceProtocol.DecryptPartially,
+        DeviceProtocol.PartiallySigned,
+        DeviceProtocol.SignHop,
+        DeviceProtocol.HopSigned,
+        DeviceProtocol.RouteHop,
+        DeviceProtocol.RoutedHop,
+        DeviceProtocol.RoutedPartial,
+        DeviceProtocol.RoutedRefusal,
+        DeviceProtocol.Prove,
+        DeviceProtocol.ProveHop,
+        DeviceProtocol.Proved,
+        DeviceProtocol.Veto,
+        DeviceProtocol.Vetoed,
+        DeviceProtocol.Revoke,
+        DeviceProtocol.Revoked,
+        DeviceProtocol.AskCrl,
+        DeviceProtocol.ShowCrl,
+        DeviceProtocol.ShowExpired,
+        DeviceProtocol.CrlKnown,
+        DeviceProtocol.Refused,
+        DeviceProtocol.Heads,
+        DeviceProtocol.HeadTold,
+        DeviceProtocol.NextRecord,
+        DeviceProtocol.NextRecords,
+        DeviceProtocol.AskRecord,
+        DeviceProtocol.Reshare,
+        DeviceProtocol.Rehearse,
+        DeviceProtocol.Rehearsed,
+        DeviceProtocol.AskLocks,
+        DeviceProtocol.Locks,
+        DeviceProtocol.AskSources,
+        DeviceProtocol.Sources,
+        DeviceProtocol.Unlock,
+        DeviceProtocol.Relock,
+        DeviceProtocol.Unlocking,
+        DeviceProtocol.Probe,
+        DeviceProtocol.Halted,
+        DeviceProtocol.DeviceState,
+        Enclosed {
 
   /** A device's contribution to one attempt: a vote, partial signature, hop or proof. */
   interface Act {
@@ -285,24 +329,20 @@ public sealed interface DeviceProtocol extends WireMessage {
     }
   }
 
-  /**
-   * Adds lines to a device's copies of a key's certificates. Each is a value, a space and a name.
-   * This and the next are sent only to a device that announces format version 5.
-   */
-  record KeepCopies(long id, String key, Octets lines) implements DeviceProtocol {}
+  /** Wraps a case of an internal sealed type, for a peer that announces format version 5. */
+  static DeviceProtocol enclose(Object message) {
+    return new Enclosed(message.getClass().getSimpleName(), Octets.of(Wire.encode(message)));
+  }
 
-  /** Asks for one page of those lines, from a position in bytes. */
-  record AskCopies(long id, String key, long from, boolean namesOnly) implements DeviceProtocol {}
-
-  /**
-   * The reply to {@link KeepCopies} and {@link AskCopies}.
-   *
-   * @param size of all lines in bytes; -1 if the device cannot keep or read them
-   * @param next the position after this page
-   */
-  record CopiesKept(long id, long size, long next, Octets lines) implements DeviceProtocol {
-    public static final int PAGE_BYTES = 512 * 1024;
-    public static final long MAX_BYTES = 4L << 30;
+  /** Undoes {@link #enclose}. Returns empty for any other message, and for a malformed one. */
+  static <T> Optional<T> enclosed(WireMessage message, Class<T> sealed) {
+    try {
+      return message instanceof Enclosed carrier
+          ? Optional.of(Wire.decodeCase(sealed, carrier.type(), carrier.payload()))
+          : Optional.empty();
+    } catch (WireException malformed) {
+      return Optional.empty();
+    }
   }
 
   /**

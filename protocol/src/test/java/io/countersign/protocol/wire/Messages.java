@@ -3,6 +3,7 @@ package io.countersign.protocol.wire;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
+import io.countersign.protocol.internal.x509.CopyMessage;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AgentProbe;
 import io.countersign.protocol.wire.AgentProtocol.AgentState;
@@ -78,9 +79,7 @@ final class Messages {
             new DeviceProtocol.Vetoed(REQUEST, "amber"),
             new DeviceProtocol.Revoke(REQUEST, "a.b.c"),
             new DeviceProtocol.Revoked(REQUEST, "amber"),
-            new DeviceProtocol.KeepCopies(4, "ca", filled(80, 7)),
-            new DeviceProtocol.AskCopies(5, "ca", 0, true),
-            new DeviceProtocol.CopiesKept(5, 80, 80, filled(80, 7)),
+            DeviceProtocol.enclose(new CopyMessage.KeepCopies(4, "ca", filled(80, 7))),
             new DeviceProtocol.AskCrl(1, "ca", 0, 10),
             new DeviceProtocol.ShowCrl(2, "ca", 0, 1, filled(80, 5)),
             new DeviceProtocol.ShowExpired(3, "ca", List.of(filled(80, 6))),

@@ -19,11 +19,11 @@ import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.internal.inventory.CopyStanding;
 import io.countersign.protocol.internal.policy.LargeContent;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.internal.x509.CopyMessage;
+import io.countersign.protocol.internal.x509.CopyMessage.CopiesKept;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.wire.DeviceProtocol;
-import io.countersign.protocol.wire.DeviceProtocol.CopiesKept;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
@@ -412,7 +412,7 @@ public final class CaService implements akka.actor.Extension {
     }
 
     @Override
-    public CompletionStage<CopiesKept> call(String device, LongFunction<DeviceProtocol> message) {
+    public CompletionStage<CopiesKept> call(String device, LongFunction<CopyMessage> message) {
       return calls.copies(device, message).thenApplyAsync(reply -> reply, reader);
     }
 

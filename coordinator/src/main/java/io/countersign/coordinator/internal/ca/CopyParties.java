@@ -1,8 +1,8 @@
 package io.countersign.coordinator.internal.ca;
 
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.wire.DeviceProtocol;
-import io.countersign.protocol.wire.DeviceProtocol.CopiesKept;
+import io.countersign.protocol.internal.x509.CopyMessage;
+import io.countersign.protocol.internal.x509.CopyMessage.CopiesKept;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -10,7 +10,7 @@ import java.util.function.LongFunction;
 
 /** What a {@link CopyExchange} works with. */
 interface CopyParties {
-  CompletionStage<CopiesKept> call(String device, LongFunction<DeviceProtocol> message);
+  CompletionStage<CopiesKept> call(String device, LongFunction<CopyMessage> message);
 
   <T> CompletionStage<T> lookUp(CaService.Work<T> work);
 

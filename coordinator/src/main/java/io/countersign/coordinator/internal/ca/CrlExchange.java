@@ -7,11 +7,12 @@ import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.policy.RevocationRule;
+import io.countersign.protocol.internal.x509.CopyMessage;
+import io.countersign.protocol.internal.x509.CopyMessage.CopiesKept;
 import io.countersign.protocol.internal.x509.CrlContents;
 import io.countersign.protocol.internal.x509.RevokedEntry;
 import io.countersign.protocol.internal.x509.SignedDer;
 import io.countersign.protocol.wire.DeviceProtocol;
-import io.countersign.protocol.wire.DeviceProtocol.CopiesKept;
 import io.countersign.protocol.wire.DeviceProtocol.CrlKnown;
 import io.countersign.protocol.wire.WireMessage;
 import java.io.IOException;
@@ -182,7 +183,8 @@ public final class CrlExchange {
       calls.answered(from, reply.id(), reply);
       return true;
     }
-    if (message instanceof CopiesKept reply) {
+    if (DeviceProtocol.enclosed(message, CopyMessage.class).orElse(null)
+        instanceof CopiesKept reply) {
       calls.answered(from, reply.id(), reply);
       return true;
     }

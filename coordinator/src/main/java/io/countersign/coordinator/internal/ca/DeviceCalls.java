@@ -4,8 +4,9 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.Scheduler;
 import akka.actor.typed.javadsl.AskPattern;
 import io.countersign.coordinator.internal.node.SecureChannel;
+import io.countersign.protocol.internal.x509.CopyMessage;
+import io.countersign.protocol.internal.x509.CopyMessage.CopiesKept;
 import io.countersign.protocol.wire.DeviceProtocol;
-import io.countersign.protocol.wire.DeviceProtocol.CopiesKept;
 import io.countersign.protocol.wire.DeviceProtocol.CrlKnown;
 import java.time.Duration;
 import java.util.Map;
@@ -36,7 +37,7 @@ final class DeviceCalls {
 
   private final ActorRef<SecureChannel.Message> channel;
   private final Scheduler scheduler;
-  private final Map<Call, CompletableFuture<DeviceProtocol>> open = new ConcurrentHashMap<>();
+  private final Map<Call, CompletableFuture<Object>> open = new ConcurrentHashMap<>();
 
   /** Starts at the time, so that a reply to an earlier process matches no call. */
   private final AtomicLong ids = new AtomicLong(System.nanoTime());
@@ -55,11 +56,12 @@ final class DeviceCalls {
   }
 
   /** As {@link #call}, for copies of certificates. */
-  CompletionStage<CopiesKept> copies(String device, LongFunction<DeviceProtocol> message) {
-    return send(device, COPIES_SINCE_VERSION, message).thenApply(CopiesKept.class::cast);
+  CompletionStage<CopiesKept> copies(String device, LongFunction<CopyMessage> message) {
+    return send(device, COPIES_SINCE_VERSION, id -> DeviceProtocol.enclose(message.apply(id)))
+        .thenApply(CopiesKept.class::cast);
   }
 
-  private CompletionStage<DeviceProtocol> send(
+  private CompletionStage<Object> send(
       String device, int since, LongFunction<DeviceProtocol> message) {
     return AskPattern.<SecureChannel.Message, Map<String, Integer>>ask(
             channel, SecureChannel.ShowVersions::new, TIMEOUT, scheduler)
@@ -69,7 +71,7 @@ final class DeviceCalls {
                 throw new EarlierRelease();
               }
               Call call = new Call(device, ids.incrementAndGet());
-              CompletableFuture<DeviceProtocol> reply = new CompletableFuture<>();
+              CompletableFuture<Object> reply = new CompletableFuture<>();
               open.put(call, reply);
               channel.tell(new SecureChannel.Send(device, message.apply(call.id())));
               after(TIMEOUT, () -> reply.completeExceptionally(new TimeoutException()));
@@ -83,8 +85,8 @@ final class DeviceCalls {
     scheduler.scheduleOnce(pause, task, ExecutionContext.fromExecutor(Runnable::run));
   }
 
-  void answered(String device, long id, DeviceProtocol reply) {
-    CompletableFuture<DeviceProtocol> call = open.get(new Call(device, id));
+  void answered(String device, long id, Object reply) {
+    CompletableFuture<Object> call = open.get(new Call(device, id));
     if (call != null) {
       call.complete(reply);
     }

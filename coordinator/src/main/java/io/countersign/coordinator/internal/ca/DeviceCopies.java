@@ -3,10 +3,10 @@ package io.countersign.coordinator.internal.ca;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.x509.CopyMessage.AskCopies;
+import io.countersign.protocol.internal.x509.CopyMessage.CopiesKept;
+import io.countersign.protocol.internal.x509.CopyMessage.KeepCopies;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.wire.DeviceProtocol.AskCopies;
-import io.countersign.protocol.wire.DeviceProtocol.CopiesKept;
-import io.countersign.protocol.wire.DeviceProtocol.KeepCopies;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

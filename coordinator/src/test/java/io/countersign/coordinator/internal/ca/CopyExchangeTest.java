@@ -8,16 +8,16 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.inventory.CopyStanding;
+import io.countersign.protocol.internal.x509.CopyMessage;
+import io.countersign.protocol.internal.x509.CopyMessage.AskCopies;
+import io.countersign.protocol.internal.x509.CopyMessage.CopiesKept;
+import io.countersign.protocol.internal.x509.CopyMessage.KeepCopies;
 import io.countersign.protocol.testing.TestCrls;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.FirstSignature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.wire.DeviceProtocol;
-import io.countersign.protocol.wire.DeviceProtocol.AskCopies;
-import io.countersign.protocol.wire.DeviceProtocol.CopiesKept;
-import io.countersign.protocol.wire.DeviceProtocol.KeepCopies;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -181,12 +181,12 @@ class CopyExchangeTest implements CopyParties {
 
   /** A page has one line. */
   @Override
-  public CompletionStage<CopiesKept> call(String device, LongFunction<DeviceProtocol> message) {
+  public CompletionStage<CopiesKept> call(String device, LongFunction<CopyMessage> message) {
     if (earlier.contains(device)) {
       return CompletableFuture.failedFuture(new DeviceCalls.EarlierRelease());
     }
     StringBuilder file = files.computeIfAbsent(device, name -> new StringBuilder());
-    DeviceProtocol asked = message.apply(1);
+    CopyMessage asked = message.apply(1);
     String line = "";
     int next = 0;
     if (asked instanceof KeepCopies keep) {

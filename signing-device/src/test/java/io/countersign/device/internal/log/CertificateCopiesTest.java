@@ -3,11 +3,11 @@ package io.countersign.device.internal.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.x509.CopyMessage.AskCopies;
+import io.countersign.protocol.internal.x509.CopyMessage.CopiesKept;
+import io.countersign.protocol.internal.x509.CopyMessage.KeepCopies;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.wire.DeviceProtocol.AskCopies;
-import io.countersign.protocol.wire.DeviceProtocol.CopiesKept;
-import io.countersign.protocol.wire.DeviceProtocol.KeepCopies;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,0 +1,26 @@
+package io.countersign.protocol.internal.x509;
+
+import io.countersign.protocol.thresholdrsa.Octets;
+
+/** Messages about a device's copies of certificates. They travel enclosed in another. */
+public sealed interface CopyMessage {
+  /**
+   * Adds lines to a device's copies of a key's certificates. Each is a value, a space and a name.
+   * This and the next are sent only to a device that announces format version 5.
+   */
+  record KeepCopies(long id, String key, Octets lines) implements CopyMessage {}
+
+  /** Asks for one page of those lines, from a position in bytes. */
+  record AskCopies(long id, String key, long from, boolean namesOnly) implements CopyMessage {}
+
+  /**
+   * The reply to {@link KeepCopies} and {@link AskCopies}.
+   *
+   * @param size of all lines in bytes; -1 if the device cannot keep or read them
+   * @param next the position after this page
+   */
+  record CopiesKept(long id, long size, long next, Octets lines) implements CopyMessage {
+    public static final int PAGE_BYTES = 512 * 1024;
+    public static final long MAX_BYTES = 4L << 30;
+  }
+}
