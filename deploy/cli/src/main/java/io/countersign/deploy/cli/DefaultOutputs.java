@@ -2,6 +2,7 @@ package io.countersign.deploy.cli;
 
 import static java.util.Map.entry;
 
+import io.countersign.client.internal.link.Delivery;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -15,21 +16,24 @@ final class DefaultOutputs {
       Map.ofEntries(
           entry("node new|join", "WORD\\.join"),
           entry(
-              "(node|device) (add|replace)|(add|replace)-(node|device|requester)|welcome|address",
+              "(node|device) (add|replace)|add-requester|welcome|address",
               ".+\\.(welcome|connection)"),
           entry("connection", ".+\\.connection"),
           entry("invite", "WORD\\.invitation"),
           entry("token create", "WORD\\.token"),
           entry("card (new|adopt|enrol)|consent", "WORD\\.card|.+\\.enrol"),
-          entry("member add|add-agent|replace-card", ".+\\.pem"),
-          entry("backup( seal)?", ".+\\.(backup|welcome)"),
+          entry("member add|replace-card", ".+\\.pem"),
+          entry("backup( seal)?", ".+\\.(backup|(hot-)?standby)"),
           entry("backup release", ".+\\.piece"),
           entry("restore", "restore\\.request"),
           entry("evidence", ".+\\.evidence"),
           entry("ca (crl|revoke)", ".+\\.[ck]rl"),
           entry("ca ocsp", "\\p{XDigit}+\\.der"),
-          entry("sign|download|combine", ".+\\.(sig|asc|p7s|jws|evidence)"),
+          entry(
+              "sign|download|combine",
+              ".+\\.(sig|asc|p7s|jws|minisig|sigstore\\.json|tsr|evidence)|.+-signed\\.[jwe]ar"),
           entry("^release|fetch", ".+\\.bundle"),
+          entry("publish", Delivery.FILE.pattern()),
           entry("release latest", ".+\\.latest"),
           entry("release trust", "trust\\.jwks"),
           entry("do", "WORD\\.(enc|sig|mac|out)"));

@@ -218,6 +218,7 @@ final class RootLine {
   private Use use(String option) {
     if (KEPT.matcher(option).matches()
         || name.startsWith("serve ")
+        || (option.equals("--output") && parsed.hasMatchedOption("--follow"))
         || name.equals("node move-passphrase")
         || (option.isEmpty() && parsed.hasMatchedOption("--when-down"))) {
       return Use.KEEP;

@@ -168,7 +168,7 @@ public final class CallerFiles implements Closeable {
   }
 
   private static String stem(Path file) {
-    return file.toString().replaceFirst("\\.[^/]*$", "");
+    return file.toString().replaceFirst("(-signed)?\\.[^/]*$", "");
   }
 
   private void deliver(Path copy, Path original, UserPrincipal owner) throws IOException {
