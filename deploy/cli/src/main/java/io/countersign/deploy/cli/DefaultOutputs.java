@@ -16,13 +16,13 @@ final class DefaultOutputs {
       Map.ofEntries(
           entry("node new|join", "WORD\\.join"),
           entry(
-              "(node|device) (add|replace)|add-requester|welcome|address",
+              "(node|device) (add|replace)|(add|replace)-(node|device|requester)|welcome|address",
               ".+\\.(welcome|connection)"),
           entry("connection", ".+\\.connection"),
           entry("invite", "WORD\\.invitation"),
           entry("token create", "WORD\\.token"),
           entry("card (new|adopt|enrol)|consent", "WORD\\.card|.+\\.enrol"),
-          entry("member add|replace-card", ".+\\.pem"),
+          entry("member add|admin enrol|replace-card", ".+\\.pem"),
           entry("backup( seal)?", ".+\\.(backup|(hot-)?standby)"),
           entry("backup release", ".+\\.piece"),
           entry("restore", "restore\\.request"),
