@@ -24,6 +24,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +45,7 @@ record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens, Callers call
         List.of(),
         List.of(),
         Optional.empty(),
+        Map.of(),
         new ConcurrentSkipListSet<>());
   }
 
@@ -77,7 +79,9 @@ record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens, Callers call
             "receipts of backups",
             new ReceiptRoutes(CaService.get(asker.system()), ring).texts(),
             List.of());
-    return CompletableFuture.allOf(orders, promised, own, receipts)
+    CompletableFuture<Map<String, String>> builds =
+        noting(unread, "nodes' builds", asker.ask(CoordinatorCommand.GetBuilds::new), Map.of());
+    return CompletableFuture.allOf(builds, orders, promised, own, receipts)
         .thenCompose(
             done ->
                 with(
@@ -86,6 +90,7 @@ record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens, Callers call
                     promised.join(),
                     own.join(),
                     Optional.of(signs()),
+                    builds.join(),
                     unread))
         .thenCombine(authorities, (facts, found) -> facts.with(found, issuers))
         .thenCombine(receipts, (facts, texts) -> facts.with(CopyReceipts.NONE.with(ring, texts)));
@@ -97,6 +102,7 @@ record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens, Callers call
       List<String> promised,
       List<TokenView> own,
       Optional<Signs> signs,
+      Map<String, String> builds,
       Set<String> unread) {
     return asker
         .ask((ActorRef<StatusView> to) -> new CoordinatorCommand.GetStatus(requester, to))
@@ -118,7 +124,8 @@ record FactFinder(HttpSetup setup, Asker asker, TokenRoutes tokens, Callers call
                             promised,
                             archiving().failure(),
                             signs,
-                            List.copyOf(unread))),
+                            List.copyOf(unread),
+                            builds)),
                     own));
   }
 

@@ -42,6 +42,7 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
       List<CustodyView.Order> orders = current.orElseThrow().orders();
       findings.addAll(new KeyFindings(shares.get(), orders).find());
       findings.addAll(new DeviceFindings(shares.get(), orders).find());
+      new BuildFindings(shares.get(), current.orElseThrow().builds()).explain(findings);
       findings.addAll(new ApproverFindings(shares.get()).find(parties));
       findings.addAll(new CardFindings(shares.get()).find());
       if (signs.isPresent()) {

@@ -9,6 +9,7 @@ import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -54,6 +55,7 @@ public record Facts(
    * @param archiving why the coordinator cannot archive old requests; empty if it can
    * @param signs empty to assess only devices and approvers
    * @param unread the facts that the coordinator failed to look up
+   * @param builds the start of the software hash that each node reports
    */
   public record Reports(
       StatusView status,
@@ -62,10 +64,11 @@ public record Facts(
       List<String> promised,
       String archiving,
       Optional<Signs> signs,
-      List<String> unread) {
+      List<String> unread,
+      Map<String, String> builds) {
     public Reports(
         StatusView status, LocksView locks, List<CustodyView.Order> orders, List<String> promised) {
-      this(status, locks, orders, promised, "", Optional.empty(), List.of());
+      this(status, locks, orders, promised, "", Optional.empty(), List.of(), Map.of());
     }
   }
 }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class SiteCureTest {
   @Test
-  void aSitesDeviceIsFollowedByASite(@TempDir Path home) throws IOException {
+  void aSitesDeviceIsFollowedByASiteOfTheSameBuild(@TempDir Path home) throws IOException {
     TestRing made = TestRing.of(2, 3);
     Ring ring = made.freshRing();
     RingChange change = RingChange.of(ring);
@@ -39,5 +39,18 @@ class SiteCureTest {
         .containsExactly("ring join --site fra2 --address HOST");
     assertThat(Replacement.prepare(ring, "device-1", "device-4").get(0).command())
         .contains("--device");
+
+    TestReports reports =
+        new TestReports(ring)
+            .blocked("fra", "refused", "fra is disarmed: too few heartbeat sources are heard")
+            .build("aaaaaaaa", "device-1", "fra");
+    assertThat(Assessment.of(reports.facts()).findings())
+        .extracting(Finding::cause)
+        .contains("resharing-blocked")
+        .doesNotContain("build-differs");
+    assertThat(Assessment.of(reports.build("bbbbbbbb", "fra").facts()).findings())
+        .extracting(Finding::cause)
+        .contains("build-differs")
+        .doesNotContain("resharing-blocked");
   }
 }

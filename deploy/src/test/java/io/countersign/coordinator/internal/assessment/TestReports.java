@@ -22,6 +22,7 @@ final class TestReports {
   private final Map<String, DeviceCondition> conditions = new HashMap<>();
   private final Map<List<String>, LocksView.Share> locks = new HashMap<>();
   private final List<CustodyView.Order> orders = new ArrayList<>();
+  private final Map<String, String> builds = new HashMap<>();
   private final List<String> unread = new ArrayList<>();
   private Optional<Signs> signs = Optional.empty();
 
@@ -54,12 +55,21 @@ final class TestReports {
     return this;
   }
 
+  TestReports build(String build, String... nodes) {
+    Stream.of(nodes).forEach(node -> builds.put(node, build));
+    return this;
+  }
+
   TestReports unread(String what) {
     unread.add(what);
     return this;
   }
 
   TestReports blocked(String device, String reason) {
+    return blocked(device, reason, "waits");
+  }
+
+  TestReports blocked(String device, String reason, String text) {
     orders.add(
         new CustodyView.Order(
             "id",
@@ -74,7 +84,7 @@ final class TestReports {
             List.of(new CustodyView.Wait(device, reason, "")),
             true,
             List.of(),
-            "waits"));
+            text));
     return this;
   }
 
@@ -93,7 +103,7 @@ final class TestReports {
     return new Facts(
         ring,
         Instant.EPOCH,
-        Optional.of(new Facts.Reports(status, all, orders, List.of(), "", signs, unread)),
+        Optional.of(new Facts.Reports(status, all, orders, List.of(), "", signs, unread, builds)),
         List.of());
   }
 

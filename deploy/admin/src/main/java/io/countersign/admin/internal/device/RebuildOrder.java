@@ -155,6 +155,7 @@ public final class RebuildOrder {
       if (old.filter(up::contains).isPresent()) {
         throw notLost(old.orElseThrow(), Role.DEVICE);
       }
+      otherBuild(updater, up).ifPresent(warnings::add);
       List<JoinRequest> others = new ArrayList<>(request.nodes());
       if (old.isPresent()) {
         JoinRequest device = request.node(Role.DEVICE).orElseThrow();
@@ -177,6 +178,23 @@ public final class RebuildOrder {
         warnings,
         "it lists the new keys of %s, which 'countersign node rebuild' installs on their host"
             .formatted(Names.listed(request.nodes().stream().map(JoinRequest::name).toList())));
+  }
+
+  /** Returns a warning if no device that answers runs the host's build. */
+  private Optional<String> otherBuild(RingUpdater updater, List<String> up)
+      throws InterruptedException {
+    Map<String, String> builds = updater.session().api().builds(coordinator -> true);
+    List<String> known =
+        up.stream()
+            .filter(one -> !updater.ring().revokes(one) && !builds.getOrDefault(one, "").isEmpty())
+            .toList();
+    return known.isEmpty()
+            || known.stream()
+                .anyMatch(one -> request.build().startsWith(builds.getOrDefault(one, "")))
+        ? Optional.empty()
+        : Optional.of(
+            "The host has another build than %s, so heartbeats to and from it may not count. Install their package there before the next 'countersign node rebuild'; this request stays valid."
+                .formatted(Names.listed(known)));
   }
 
   private static String predecessor(Ring ring, JoinRequest device) {

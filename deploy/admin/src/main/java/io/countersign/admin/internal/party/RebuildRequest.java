@@ -22,14 +22,15 @@ import java.util.Optional;
  *
  * @param ring the ring's fingerprint
  * @param requests signed join requests
+ * @param build the host's software hash. The words do not cover it, since it only causes a warning
  */
-public record RebuildRequest(int v, String type, String ring, List<String> requests) {
+public record RebuildRequest(int v, String type, String ring, List<String> requests, String build) {
   private static final int VERSION = 1;
   private static final String TYPE = "countersign-rebuild";
   private static final int MAX_CHARS = 256 * 1024;
 
-  public static RebuildRequest of(Ring ring, List<String> requests) {
-    return new RebuildRequest(VERSION, TYPE, ring.genesis().hex(), requests);
+  public static RebuildRequest of(Ring ring, List<String> requests, String build) {
+    return new RebuildRequest(VERSION, TYPE, ring.genesis().hex(), requests, build);
   }
 
   /** Returns true if these are the first bytes of such a file. */
@@ -52,7 +53,7 @@ public record RebuildRequest(int v, String type, String ring, List<String> reque
       byte[] json = MailedFile.compact(file, MAX_CHARS).getBytes(StandardCharsets.UTF_8);
       Json.version("join", json, VERSION);
       RebuildRequest read = Json.read("join", json, RebuildRequest.class);
-      if (!read.equals(of(ring, read.requests())) || read.nodes().isEmpty()) {
+      if (!read.equals(of(ring, read.requests(), read.build())) || read.nodes().isEmpty()) {
         throw new EvidenceException("join", "it has no nodes for ring " + ring.name());
       }
       return read;

@@ -11,6 +11,7 @@ import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.admin.internal.party.RebuildRequest;
 import io.countersign.coordinator.internal.assessment.Rebuilding;
 import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
@@ -102,7 +103,7 @@ public final class HostRebuild {
                   .create(seat.kind(), seat.address(), seat.door(), Clock.systemUTC().instant())
                   .strip());
     }
-    RebuildRequest request = RebuildRequest.of(ring, requests);
+    RebuildRequest request = RebuildRequest.of(ring, requests, SoftwareHash.ofThisProcess().hex());
     PrivateFiles.replace(storage(), request.text());
     if (!folder.exists()) { // The second part then needs no fingerprint.
       PrivateFiles.folder(folder.path());

@@ -46,7 +46,8 @@ public final class RingFacts {
             serves ? promised(api, ring) : List.of(),
             serves ? api.archivingFailure() : "",
             serves ? Optional.of(api.signs().with(coordinators(api, ring))) : Optional.empty(),
-            List.of());
+            List.of(),
+            serves ? api.builds(status.coordinator()::equals) : Map.of());
     return new Facts(
         ring.snapshot(),
         clock.instant(),

@@ -1,0 +1,78 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.StatusView;
+import io.countersign.protocol.evidence.Ring;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the devices that stay disarmed because of their build. While the record names no build, a
+ * heartbeat source expects its own, and a device with another only seems to hear too few.
+ *
+ * @param builds the start of the software hash that each node reports
+ */
+record BuildFindings(Shares shares, Map<String, String> builds) {
+  /** Puts the cause in the place of its symptoms. */
+  void explain(List<Finding> findings) {
+    Ring ring = shares.ring();
+    List<String> armed =
+        shares.status().devices().stream()
+            .filter(one -> one.state().equals(Sign.UP) && !one.keys().isEmpty())
+            .map(StatusView.DeviceView::name)
+            .filter(one -> !build(one).isEmpty())
+            .toList();
+    if (armed.isEmpty() || !ring.software().builds().isEmpty()) {
+      return;
+    }
+    for (StatusView.DeviceView device : shares.status().devices()) {
+      String name = device.name();
+      boolean differs =
+          ring.guard(name).isPresent()
+              && !device.state().equals(Sign.DOWN)
+              && !build(name).isEmpty()
+              && armed.stream().map(this::build).noneMatch(build(name)::equals);
+      if (differs && findings.removeIf(one -> isSymptom(one, name))) {
+        findings.add(finding(name, armed.get(0)));
+      }
+    }
+  }
+
+  private String build(String node) {
+    return builds.getOrDefault(node, "");
+  }
+
+  private boolean isSymptom(Finding finding, String device) {
+    return switch (finding.cause()) {
+      case "device-disarmed" -> finding.subject().equals("device " + device);
+      case "resharing", "resharing-blocked" ->
+          finding.text().matches(".*(?<![\\w-])" + Pattern.quote(device) + " is disarmed.*");
+      default -> false;
+    };
+  }
+
+  private Finding finding(String device, String model) {
+    Ring ring = shares.ring();
+    List<Step> cure = new ArrayList<>();
+    cure.add(
+        Cures.at(
+            ring,
+            device,
+            Step.byHand(
+                "install the package that %s has, for which 'countersign node software' begins with %s"
+                    .formatted(model, build(model)))));
+    cure.addAll(
+        Cures.isInstalled(ring, device)
+            ? List.of(Step.system("systemctl", "restart", "countersign@*").at(device))
+            : List.of(Cures.stop(ring, device), Cures.start(ring, device)));
+    return new Finding(
+        "build-differs",
+        "device " + device,
+        Finding.State.NEEDS_STEP,
+        "is disarmed, and runs build %s where %s runs %s; heartbeat sources arm only the builds that they expect"
+                .formatted(build(device), model, build(model))
+            + shares.effect(shares.livingAt(device)),
+        cure);
+  }
+}
