@@ -1,0 +1,37 @@
+#!/usr/bin/env bash
+# No single loss ends a ring of sites. Each party in its record is stopped, put back from an old copy, and loses its files; last, the
+# coordinator's site is destroyed. Each time, status or that host's doctor must name it, unless it did no harm, and the printed cures
+# must end with every key working. There are no backups.
+#
+#   mishaps.sh           one party of each role
+#   mishaps.sh all       every party
+#   mishaps.sh NAME...   these parties; 'site' is the destroyed site
+#
+# Needs root, and `mvn -Pdist -DskipTests package`.
+# shellcheck source=../library/sites.sh
+. "$(dirname "$0")/../library/sites.sh"
+# shellcheck source=../library/sites-parties.sh
+. "$(dirname "$0")/../library/sites-parties.sh"
+# shellcheck source=../library/sites-cures.sh
+. "$(dirname "$0")/../library/sites-cures.sh"
+# shellcheck source=../library/sites-mishaps.sh
+. "$(dirname "$0")/../library/sites-mishaps.sh"
+page_read "$page"
+
+make_ring_of_all_parties
+add_all_parties
+while_stopped save_host
+
+# Devices come last, because a site's heartbeat source gets a new name with its device.
+mapfile -t parties < <(jq -r --args 'if $ARGS.positional == [] then group_by(.role) | map(last) elif $ARGS.positional == ["all"] then .
+  else map(select(.name | IN($ARGS.positional[]))) end | sort_by(.role == "device", .role == "agents")[] | "\(.name) \(.role)"' "$@" <"$work/parties.json")
+for party in "${parties[@]}"; do
+  # A card file differs from its old copy only once it has been replaced.
+  if [[ $party == *' card' ]]; then mishaps=(stopped gone old); else mishaps=(stopped old gone); fi
+  row "${party% *}" "${party#* }" "${mishaps[@]}"
+done
+[[ ! " ${*:-all} " =~ \ (all|site)\  ]] || row fra-coordinator coordinator destroyed
+
+cat "$work/table"
+! grep -q ^FAILED "$work/table" || fail "$(grep -c ^FAILED "$work/table") of $(wc -l <"$work/table") cells"
+stage "all $(wc -l <"$work/table") cells pass"

@@ -1,0 +1,76 @@
+# shellcheck shell=bash disable=SC2154 # sites.sh and sites-parties.sh set the variables.
+# Reads the findings of a ring of sites-parties.sh, and types their cures word for word. It knows no cure itself.
+# Files that a step writes are carried to the machines of later steps, and a new connection file to all people.
+
+# Prints the findings of Ada's status that are more than advice, one in a line, and keeps its list of parties.
+ring_findings() {
+  status >"$work/status.json" || true
+  ! jq -e '.parties | length > 0' "$work/status.json" 2>/dev/null | has_line true || jq .parties "$work/status.json" >"$work/parties.json"
+  troubles status ada <"$work/status.json"
+}
+# host_findings HOST: the same for the doctor of a site or a person.
+host_findings() {
+  local command="countersign doctor --card $1.card --connection team.connection"
+  [[ ! $1 =~ ^(fra|ams|par)$ ]] || command='sudo countersign doctor'
+  on "user@$1" "COUNTERSIGN_PIN_FILE=.pin $command --format json" >"$work/doctor.json" 2>"$work/doctor.err" || true
+  troubles doctor "$1" <"$work/doctor.json"
+}
+troubles() {
+  jq -cs --arg by "$1" --arg host "$2" '(.[0].findings // [{cause: "no-answer", subject: $by, cure: []}])[] | select(.state != "advice") + {$by, $host}'
+}
+
+host_of() {
+  jq -r --arg name "$1" 'map(select(.name == $name))[0] // {role: "requester"} |
+    if .role == "requester" then "ada" elif .role | endswith("card") then .name else .host | split(".")[0] end' "$work/parties.json"
+}
+
+# type_step HOST COMMAND
+type_step() {
+  local command=$2 word file status=0
+  command=${command//CARD/$1.card} command=${command//CONNECTION/team.connection}
+  [[ $command != *WORDS* ]] || command=${command//WORDS/\"$(cat "$work/words")\"}
+  for word in $command; do
+    [ ! -f "$work/carried/$word" ] || on "user@$1" "cat >$word" <"$work/carried/$word"
+  done
+  say "  [$1] $command"
+  echo "$command" >>"$work/steps"
+  on "user@$1" 'touch .before'
+  try_typed "$1" "$command" || status=$?
+  [ "$status" -eq 0 ] || [ "$status" -eq 4 ] || fail "exit $status: $(tail -n 15 "$typed_log")"
+  word=$(grep -aoP '^(words +)?\K[a-z]+([ -][a-z]+){5,}$' "$typed_log" | tail -n 1 || true)
+  [[ $2 == *WORDS* ]] || [ -z "$word" ] || echo "$word" >"$work/words"
+  for file in $(on "user@$1" "find . -maxdepth 1 -type f -newer .before ! -name '*.card' -printf '%P\n'"); do
+    on "user@$1" "cat $file" >"$work/carried/$file"
+  done
+}
+
+# type_cure FINDING CONDITIONS: types the steps whose condition matches, or those without one if none does.
+type_cure() {
+  local step steps party
+  say "$(jq -r '"\(.by): \(.subject): \(.text)"' <<<"$1")"
+  rm -rf "$work/carried" && mkdir "$work/carried"
+  mapfile -t steps < <(jq -c --arg holds "$2" '.cure | (map(select(.condition | test($holds))) | select(length > 0)) // map(select(.condition == "")) | .[]' <<<"$1")
+  [ ${#steps[@]} -gt 0 ] || fail "the finding has no cure: $1"
+  for step in "${steps[@]}"; do
+    [ -n "$(jq -r .shell <<<"$step")" ] || fail "the cure has a step that is no command: $step"
+    party=$(jq -r '.on // ""' <<<"$step")
+    type_step "$(if [ -n "$party" ]; then host_of "$party"; else jq -r .host <<<"$1"; fi)" "$(jq -r .shell <<<"$step")"
+  done
+  for party in ada ben cy dee eve; do on "user@$party" "[ ! -e $party-new.card ] || mv $party-new.card $party.card"; done
+}
+
+# cure_the_rest HOST CONDITIONS: until neither status nor that host's doctor finds anything.
+# Nodes need a moment to meet again, so a finding that may be their silence is given time to end by itself.
+cure_the_rest() {
+  local found since=$SECONDS cures=0
+  while found=$(ring_findings) && { [ -n "$found" ] || found=$(host_findings "$1"); } && [ -n "$found" ]; do
+    if [ $((SECONDS - since)) -lt 120 ] && jq -es 'any(.state == "unknown" or (.cause | test("down|unheard|disarm|no-answer|differs|reshar|outside|starting")))' <<<"$found" >/dev/null; then
+      sleep 2
+    else
+      [ $((cures += 1)) -le 6 ] || fail "the cures do not end: $found"
+      type_cure "${found%%$'\n'*}" "$2"
+      since=$SECONDS
+      sleep 2
+    fi
+  done
+}

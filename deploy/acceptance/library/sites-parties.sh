@@ -1,0 +1,119 @@
+# shellcheck shell=bash disable=SC2154 # sites.sh sets the variables.
+# Makes a ring of sites.sh with a party of each kind, and uses all its keys. Beside the guide's parties it has the approvers' node vault
+# at ams, which holds Eve's card, and the crypto service crypto at par. The key main is locked, and ca is a certificate authority.
+
+# The two people who approve.
+approvers=(ben cy)
+typed_log=$work/typed.log
+: >"$work/approved"
+
+# Approves the requests that the running command has made.
+approve_printed() {
+  local id person approving
+  grep -aoP 'request \K[0-9a-f]{64}' "$typed_log" | uniq | grep -vxFf "$work/approved" >"$work/unapproved" || return 0
+  while read -r -u 5 id; do
+    echo "$id" >>"$work/approved"
+    approving=()
+    send ada team.connection ben cy dee eve
+    for person in "${approvers[@]}"; do
+      in_terminal "$person" "countersign approve $id --card $person.card --connection team.connection" "$work/$person.log" &
+      approving+=("$!")
+    done
+    for person in "${!approving[@]}"; do
+      wait "${approving[person]}" || say "${approvers[person]} could not approve: $(tail -n 3 "$work/${approvers[person]}.log")"
+    done
+  done 5<"$work/unapproved"
+}
+# try_typed HOST COMMAND: runs it in a terminal while people approve what it asks for, and returns its exit code.
+try_typed() {
+  local running_command
+  : >"$typed_log"
+  in_terminal "$1" "$2" "$typed_log" &
+  running_command=$!
+  while kill -0 "$running_command" 2>/dev/null; do
+    approve_printed
+    sleep 0.2
+  done
+  approve_printed
+  [ -z "${VERBOSE:-}" ] || sed "s/^/   $1 | /" "$typed_log"
+  wait "$running_command"
+}
+typed() { try_typed "$@" || fail "exit $? of '$2' at $1: $(tail -n 15 "$typed_log")"; }
+
+# add_node HOST NAME NEW_OPTIONS [ADD_OPTIONS]
+add_node() {
+  local fingerprint
+  typed "$1" "sudo countersign node new $2 $3"
+  send "$1" "$2.join" ada
+  typed ada "countersign node add $2.join ${4:-}"
+  fingerprint=$(grep -aoP -m 1 -- '--fingerprint \K[0-9a-f]{64}' "$typed_log")
+  send ada "$2.welcome" "$1"
+  typed "$1" "sudo countersign node install $2.welcome --fingerprint $fingerprint"
+}
+add_held_card() {
+  add_node ams vault '--role agents --address ams.example.org:7200'
+  typed ams 'sudo countersign node configure vault --held-keys ams.example.org:7450'
+  typed ams 'sudo systemctl restart countersign@vault'
+  typed ams 'sudo countersign member invite vault eve'
+  send ams eve.invitation eve
+  typed eve 'countersign card new eve --held-at vault --invitation eve.invitation'
+  send eve eve.enrol ada
+  typed ada 'countersign member add eve.enrol --device all'
+}
+add_service() {
+  add_node par crypto '--role service --address par.example.org:8443' '--domain main --key main'
+  on user@ada 'cat >policy.conf' <<'END'
+domain = main
+serial = 1
+types { note { max-size = 1 KiB } }
+labels { notes { mechanism = A256GCM } }
+rules = [
+  { who = "local:app", op = encrypt, from = office, to = office, type = note, label = notes }
+  { who = "local:app", op = decrypt, from = office, to = office, type = note, label = notes }
+]
+roles { operator = "ring:operator", security-officer = "ring:operator" }
+END
+  typed ada 'countersign service policy policy.conf'
+  typed ada 'countersign service unseal'
+  add_application
+  typed par "echo 'from the first day' >note && countersign service do encrypt $note_terms note --output note.enc"
+}
+# The application runs at par. It needs its user and the service's certificate again once the service has lost its files.
+add_application() {
+  on user@par '[ -e app.password ] || (umask 077 && openssl rand -hex 16 >app.password)'
+  typed par 'sudo countersign service user add app --password-file app.password'
+  on user@par 'sudo cat /var/lib/countersign/crypto/service/tls.pem >service.pem'
+}
+note_terms='--from office --to office --type note --service https://par.example.org:8443 --trust service.pem --user local:app --password-file app.password'
+
+amend_ring_file() {
+  on user@ada "sed -i '/name = main, /a { name = ca, purposes = [ x509, crl ], bits = 2048 }\n{ name = unwrap-main, purpose = unwrap, bits = 2048 }' ring.conf"
+}
+make_ring_of_all_parties() {
+  install_once fra ams par ada ben cy dee eve
+  open_table '--bits 2048'
+  follow 'join --site NAME'
+  close_table
+  await_up fra ams par
+}
+add_all_parties() {
+  local person
+  for person in ada ben cy dee eve; do on "user@$person" "umask 077 && echo 'only for this test' >.pin"; done
+  send ben team.connection ada
+  follow 'key public'
+  add_held_card
+  add_service
+  typed ada 'countersign key settings main --unlock arming'
+  typed ada 'countersign key unlock main'
+  typed ada "countersign ca init --key ca --subject 'CN=Example Root' -o root.pem"
+  on user@ada 'openssl req -new -newkey ed25519 -nodes -keyout leaf.key -subj /CN=leaf.example.org -addext subjectAltName=DNS:leaf.example.org -out leaf.csr' 2>/dev/null
+}
+
+# use_every_key NAME: signs a file and a certificate, decrypts the first day's note, and changes the ring.
+use_every_key() {
+  typed ada "echo $1 >$1 && countersign sign $1 --key main && openssl dgst -sha256 -verify main.pem -signature $1.sig $1"
+  typed ada "countersign ca issue leaf.csr --key ca --profile server -o $1.pem && openssl verify -CAfile root.pem $1.pem"
+  typed par "countersign service do decrypt $note_terms note.enc --output $1 && cmp $1 note"
+  typed ada "countersign key limits ca --max-lifetime $((1000 + SECONDS))d"
+  has_line 'is active' "$typed_log" || fail "the ring made no change: $(cat "$typed_log")"
+}
