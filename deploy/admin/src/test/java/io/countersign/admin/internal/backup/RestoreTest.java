@@ -121,7 +121,10 @@ class RestoreTest {
 
     assertThat(result.copy().current()).isTrue();
     assertThat(result.opened()).isFalse();
-    assertThat(lines).singleElement().asString().contains("judged by record 1");
+    assertThat(lines)
+        .satisfiesExactly(
+            line -> assertThat(line).contains("judged by record 1"),
+            line -> assertThat(line).contains("can sign no receipt"));
   }
 
   @Test
