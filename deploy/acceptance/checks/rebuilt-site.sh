@@ -79,17 +79,17 @@ create() {
 # ask HOST NODE: the host's first part.
 ask() {
   says 0 fingerprint ada node welcome
-  words=$(on "$1" node rebuild team.welcome --lost "$2" --fingerprint "$(grep -oP -e '--fingerprint \K\w+' said)" 2>steps) || fail "$(cat steps)"
+  words=$(on "$1" ring rebuild team.welcome --lost "$2" --fingerprint "$(grep -oP -e '--fingerprint \K\w+' said)" 2>steps) || fail "$(cat steps)"
 }
-is_installed() { on "$1" node rebuild team.welcome || ! sleep 2; }
+is_installed() { on "$1" ring rebuild team.welcome || ! sleep 2; }
 rebuild_coordinator() {
   local site
   ask fra fra-coordinator
   start fra fra-coordinator
-  says 0 "$words" fra node rebuild team.welcome --lost fra-coordinator
+  says 0 "$words" fra ring rebuild team.welcome --lost fra-coordinator
   says 6 'other words' ams node install team.welcome --interim-coordinator fra-coordinator.rebuild --words babab
   for site in ams par; do says 0 accept $site node install team.welcome --interim-coordinator fra-coordinator.rebuild --words "$words"; done
-  says 4 'no record here' fra node rebuild team.welcome
+  says 4 'no record here' fra ring rebuild team.welcome
   says 4 accepted ada node replace fra-coordinator.rebuild --words "$words" --yes --wait 0
   on ada status | has_line interim || fail "status does not name the interim coordinator"
   approve team.connection
@@ -107,12 +107,12 @@ create
 
 lose fra fra fra-pulse fra-coordinator
 rm -r fra
-says 2 'node rebuild team.welcome --lost fra-coordinator' ada status
+says 2 'ring rebuild team.welcome --lost fra-coordinator' ada status
 rebuild_coordinator
 start fra fra2 fra2-pulse
 signs after-the-site
 
-says 1 'still has its directory' fra node rebuild team.welcome --lost fra-coordinator
+says 1 'still has its directory' fra ring rebuild team.welcome --lost fra-coordinator
 lose fra fra2
 rebuild fra fra2
 start fra fra3 fra3-pulse

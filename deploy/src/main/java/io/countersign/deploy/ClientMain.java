@@ -26,6 +26,7 @@ final class ClientMain {
           "ring create",
           "ring supervise",
           "ring init",
+          "ring rebuild",
           "ring ceremony",
           "ring join",
           "serve console");

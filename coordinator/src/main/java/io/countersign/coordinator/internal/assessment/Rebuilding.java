@@ -133,6 +133,6 @@ public final class Rebuilding {
   }
 
   private static Step rebuild(Ring ring, String node, List<String> options) {
-    return Cures.at(ring, node, Cures.run("node rebuild " + ring.name() + ".welcome", options));
+    return Cures.at(ring, node, Cures.run("ring rebuild " + ring.name() + ".welcome", options));
   }
 }

@@ -92,10 +92,10 @@ final class RootLine {
   }
 
   private Optional<SystemPlace> place() throws IOException {
-    // 'ring join' and 'node rebuild' have several parts, and give up root for each.
+    // 'ring join' and 'ring rebuild' have several parts, and give up root for each.
     if (parsed.isUsageHelpRequested()
         || parsed.isVersionHelpRequested()
-        || name.matches("(ring )?join|node rebuild")
+        || name.matches("(ring )?join|ring rebuild")
         || (parsed.commandSpec().findOption("--home") == null && option("--conf").isEmpty())) {
       return Optional.empty();
     }

@@ -123,7 +123,7 @@ public final class RebuildOrder {
             () ->
                 Names.refused(
                     node.name()
-                        + " replaces no node at its address: repeat 'countersign node rebuild' with a new welcome file"));
+                        + " replaces no node at its address: repeat 'countersign ring rebuild' with a new welcome file"));
   }
 
   private static boolean isServed(Session session) throws IOException, InterruptedException {
@@ -176,7 +176,7 @@ public final class RebuildOrder {
     return updater.apply(
         current -> order.change(),
         warnings,
-        "it lists the new keys of %s, which 'countersign node rebuild' installs on their host"
+        "it lists the new keys of %s, which 'countersign ring rebuild' installs on their host"
             .formatted(Names.listed(request.nodes().stream().map(JoinRequest::name).toList())));
   }
 
@@ -193,7 +193,7 @@ public final class RebuildOrder {
                 .anyMatch(one -> request.build().startsWith(builds.getOrDefault(one, "")))
         ? Optional.empty()
         : Optional.of(
-            "The host has another build than %s, so heartbeats to and from it may not count. Install their package there before the next 'countersign node rebuild'; this request stays valid."
+            "The host has another build than %s, so heartbeats to and from it may not count. Install their package there before the next 'countersign ring rebuild'; this request stays valid."
                 .formatted(Names.listed(known)));
   }
 
@@ -205,7 +205,7 @@ public final class RebuildOrder {
         .orElseThrow(
             () ->
                 Names.refused(
-                    "the ring has no device at %s: repeat 'countersign node rebuild' there with a new welcome file"
+                    "the ring has no device at %s: repeat 'countersign ring rebuild' there with a new welcome file"
                         .formatted(device.party().address())));
   }
 

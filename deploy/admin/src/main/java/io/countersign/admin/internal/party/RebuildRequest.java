@@ -60,7 +60,7 @@ public record RebuildRequest(int v, String type, String ring, List<String> reque
     } catch (EvidenceException | IllegalArgumentException e) {
       throw new AdminException(
           Reason.INTEGRITY,
-          "%s is not an intact request (%s): get the file that 'countersign node rebuild' wrote"
+          "%s is not an intact request (%s): get the file that 'countersign ring rebuild' wrote"
               .formatted(file, e.getMessage()));
     }
   }

@@ -150,7 +150,7 @@ class HostFindingsTest {
     PrivateFiles.deleteTree(folder().node("fra-pulse").path());
     units.remove("@fra-pulse");
     assertThat(only("node-files-lost"))
-        .contains("sudo countersign node rebuild", "--lost fra-pulse");
+        .contains("sudo countersign ring rebuild", "--lost fra-pulse");
     PrivateFiles.deleteTree(folder().path());
     assertThat(only("node-files-lost")).startsWith("node fra:");
   }
@@ -168,6 +168,6 @@ class HostFindingsTest {
     Files.writeString(RecordFolder.beside(first).file(2), new TestPeople(MADE).take(ring, change));
     assertThat(only("node-outdated"))
         .startsWith("heartbeat source fra-pulse")
-        .contains(" mv ", "node rebuild");
+        .contains(" mv ", "ring rebuild");
   }
 }

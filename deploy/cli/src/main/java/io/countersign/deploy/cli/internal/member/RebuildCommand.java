@@ -26,15 +26,15 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code countersign node rebuild}: new nodes in the places of those that a host has lost. */
+/** {@code countersign ring rebuild}: new nodes in the places of those that a host has lost. */
 @Command(
     name = "rebuild",
     description = {
       "Bring back this host's lost nodes, without a backup.",
       "Run it twice. With --lost, it makes new keys for the same addresses, writes NAME.rebuild for 'countersign node replace',"
           + " and prints the next steps. After the approval, it installs and starts the nodes. See docs/operate/recovery.md.",
-      "Example: sudo countersign node rebuild team.welcome --lost fra --fingerprint HEX",
-      "Example: sudo countersign node rebuild team.welcome",
+      "Example: sudo countersign ring rebuild team.welcome --lost fra --fingerprint HEX",
+      "Example: sudo countersign ring rebuild team.welcome",
       "Exit codes: 0 done; 1 usage or local error; 3 no such node; 4 not approved yet; 6 the file is damaged or of another ring."
     },
     mixinStandardHelpOptions = true)
@@ -97,7 +97,7 @@ public final class RebuildCommand implements Callable<Integer> {
   private int asRoot(Path home) throws IOException, InterruptedException {
     StringBuilder text = new StringBuilder();
     int exit =
-        new ServiceUser(spec, List.of("node", "rebuild"))
+        new ServiceUser(spec, List.of("ring", "rebuild"))
             .repeat(Map.of(), InputStream.nullInputStream(), text::append);
     if (exit == ExitCode.DONE.code()) {
       HostRebuild.Result result =

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
       "Use it when its keys are lost, stolen or old. The join request comes from 'countersign node"
           + " new' with the same name and role. The former keys stop working at once. For a"
           + " device, use 'countersign device replace'.",
-      "With the file of 'countersign node rebuild', one record replaces all that a host has lost.",
+      "With the file of 'countersign ring rebuild', one record replaces all that a host has lost.",
       "With --local and an administrator's card, this machine becomes a requester that was lost.",
       "Example: countersign node replace agents-1.join",
       "Example: countersign node replace operator --local --card ada.card --connection team.connection",
