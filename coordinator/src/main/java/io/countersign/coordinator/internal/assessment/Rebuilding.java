@@ -94,8 +94,13 @@ public final class Rebuilding {
     }
     steps.add(rebuild(ring, node, options));
     for (String service : among(ring, Role.SERVICE, lost)) {
-      // Unsealing needs its new certificate, which only its host has.
-      steps.add(Cures.at(ring, service, Step.run("doctor")));
+      steps.add(
+          Step.run("service", "unseal", "--node", service)
+              .approvedBy("the approvers of its unwrap key"));
+      steps.add(
+          Step.byHand(
+                  "give applications its new service/tls.pem, and add their local users again with 'sudo countersign service user add'")
+              .at(service));
     }
     return steps;
   }
