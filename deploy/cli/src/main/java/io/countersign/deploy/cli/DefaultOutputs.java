@@ -22,7 +22,7 @@ final class DefaultOutputs {
           entry("invite", "WORD\\.invitation"),
           entry("token create", "WORD\\.token"),
           entry("card (new|adopt|enrol)|consent", "WORD\\.card|.+\\.enrol"),
-          entry("member add|admin enrol|replace-card", ".+\\.pem"),
+          entry("member add|add-agent|replace-card", ".+\\.pem"),
           entry("backup( seal)?", ".+\\.(backup|(hot-)?standby)"),
           entry("backup release", ".+\\.piece"),
           entry("restore", "restore\\.request"),
