@@ -52,6 +52,10 @@ public record UnitReport(String text) {
       return get("ActiveState").equals("activating");
     }
 
+    public boolean isEnding() {
+      return get("ActiveState").equals("deactivating");
+    }
+
     public boolean isWanted() {
       return isEnabled() || isActive() || isStarting();
     }
@@ -88,7 +92,7 @@ public record UnitReport(String text) {
     String text = String.join("\n", output(show));
     for (Unit unit : new UnitReport(text).units().values()) {
       String id = "Id=" + unit.get("Id");
-      if (unit.isFailing() || unit.number("NRestarts") > 0) {
+      if (unit.isFailing()) {
         List<String> journal =
             output(
                 List.of(

@@ -108,13 +108,16 @@ final class HostedNode {
           "is an old copy, with keys that the ring no longer accepts",
           cures.replaceFiles());
     }
-    if (!unit.isActive() && isRolledBack(config)) {
+    if (isRolledBack(config)) {
       return fault(
           "node-rolled-back",
           "has halted, because its directory is an older copy. Put back the newest, or accept the loss",
           cures.acceptRollback());
     }
-    if (!unit.isActive() && !unit.isStarting() && new NodeProcess(files).find().isPresent()) {
+    if (!unit.isActive()
+        && !unit.isStarting()
+        && !unit.isEnding()
+        && new NodeProcess(files).find().isPresent()) {
       return Optional.of(
           Finding.of(
               "unit-unknown",
@@ -152,6 +155,13 @@ final class HostedNode {
 
   private Optional<Finding> fault(String cause, String text, List<Step> cure) {
     return Optional.of(findings.fault(cause, text, cure));
+  }
+
+  /** A new process may still be joining, or be about to halt on what it has found. */
+  private Optional<Finding> onceSteady(String cause, String text, List<Step> cure) {
+    return findings.isNew(host.uptime())
+        ? Optional.of(findings.unsettled("has only just started"))
+        : fault(cause, text, cure);
   }
 
   private Optional<Finding> down() {
@@ -223,7 +233,7 @@ final class HostedNode {
     boolean udp = party.role() == Role.HEARTBEAT || party.role() == Role.SATELLITE;
     List<InetAddress> bound = host.listeners(udp ? "udp" : "tcp", port);
     if (bound.isEmpty()) {
-      return fault(
+      return onceSteady(
           "node-not-listening",
           "runs, but does not listen at port " + port,
           List.of(findings.restart()));
@@ -247,7 +257,7 @@ final class HostedNode {
     return switch (unit.get("StatusText")) {
       case Readiness.INSIDE -> Optional.empty();
       case Readiness.OUTSIDE ->
-          fault(OUTSIDE, "runs, but is outside the cluster: " + why, cures.catchUp());
+          onceSteady(OUTSIDE, "runs, but is outside the cluster: " + why, cures.catchUp());
       default ->
           Optional.of(
               findings.unknown(

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** Judges one systemd unit, of a node or a server. */
 record UnitFindings(String subject, Unit unit) {
-  /** A process that systemd keeps restarting must last this long to count as running. */
+  /** A process must last this long to count as running. */
   private static final Duration STEADY = Duration.ofSeconds(30);
 
   Step restart() {
@@ -52,9 +52,8 @@ record UnitFindings(String subject, Unit unit) {
               "%s%s (%s)".formatted(how, end, cause),
               List.of(Step.byHand("remove that cause").onlyIf("it persists"), restart())));
     }
-    Step again = Step.run("doctor").asRoot();
-    if (unit.isStarting()) {
-      return Optional.of(unknown("is still starting", again));
+    if (unit.isStarting() || unit.isEnding()) {
+      return Optional.of(unsettled(unit.isEnding() ? "is ending" : "is still starting"));
     }
     if (!unit.isActive()) {
       return Optional.of(
@@ -63,12 +62,18 @@ record UnitFindings(String subject, Unit unit) {
               unit.isEnabled() ? "is stopped" : "is stopped, and not enabled at boot",
               start()));
     }
-    Duration age = uptime.minusMillis(unit.number("ExecMainStartTimestampMonotonic") / 1000);
-    return restarts > 1 && age.compareTo(STEADY) < 0
-        ? Optional.of(
-            unknown(
-                "has only just started, after %d restarts (%s)".formatted(restarts, cause), again))
+    return restarts > 1 && isNew(uptime)
+        ? Optional.of(unsettled("has only just started, after %d restarts".formatted(restarts)))
         : Optional.empty();
+  }
+
+  boolean isNew(Duration uptime) {
+    Duration age = uptime.minusMillis(unit.number("ExecMainStartTimestampMonotonic") / 1000);
+    return age.compareTo(STEADY) < 0;
+  }
+
+  Finding unsettled(String text) {
+    return unknown(text, Step.run("doctor").asRoot());
   }
 
   Optional<Finding> disabled() {

@@ -117,8 +117,9 @@ class HostFindingsTest {
             + "ActiveState=activating\nSubState=auto-restart\nExecMainCode=1\nExecMainStatus=69\nCause=port taken\n");
     assertThat(only("unit-failing"))
         .startsWith("device fra: crashes in a loop with exit code 69 (port taken)");
-    units.put("@fra", RUNS + "NRestarts=9\nExecMainStartTimestampMonotonic=95000000\n");
-    assertThat(only("unit-unknown")).contains("9 restarts");
+    units.put(
+        "@fra", RUNS + "Cause=cured\nNRestarts=9\nExecMainStartTimestampMonotonic=95000000\n");
+    assertThat(only("unit-unknown")).contains("9 restarts").doesNotContain("cured");
     units.put("@fra", RUNS + "UnitFileState=disabled\n");
     only("unit-disabled");
     units.put("@fra", RUNS + "StatusText=\n");
@@ -129,6 +130,10 @@ class HostFindingsTest {
     assertThat(only("node-on-loopback")).contains("127.1.1.127");
     listen("tcp", "00000000:0016");
     only("node-not-listening");
+    units.put("@fra", RUNS + "ExecMainStartTimestampMonotonic=95000000\n");
+    only("unit-unknown");
+    units.put("@fra", RUNS + "ActiveState=deactivating\n");
+    assertThat(only("unit-unknown")).contains("is ending");
   }
 
   @Test
