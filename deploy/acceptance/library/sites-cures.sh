@@ -36,8 +36,9 @@ type_step() {
   echo "$command" >>"$work/steps"
   on "user@$1" 'touch .before'
   try_typed "$1" "$command" || status=$?
-  [ "$status" -eq 0 ] || [ "$status" -eq 4 ] || fail "exit $status: $(tail -n 15 "$typed_log")"
-  word=$(grep -aoP '^(words +)?\K[a-z]+([ -][a-z]+){5,}$' "$typed_log" | tail -n 1 || true)
+  # Doctor exits with 1 while it finds more to do.
+  [[ $status =~ ^[04]$ || "$2 $status" == *"doctor 1" ]] || fail "exit $status: $(tail -n 15 "$typed_log")"
+  word=$(grep -aoP '^(words)? *\K[a-z]{5}([ -][a-z]{5}){7,}$' "$typed_log" | tr - ' ' | xargs -n 1 | tail -n 16 | xargs || true)
   [[ $2 == *WORDS* ]] || [ -z "$word" ] || echo "$word" >"$work/words"
   for file in $(on "user@$1" "find . -maxdepth 1 -type f -newer .before ! -name '*.card' -printf '%P\n'"); do
     on "user@$1" "cat $file" >"$work/carried/$file"

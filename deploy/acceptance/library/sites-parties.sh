@@ -7,22 +7,25 @@ approvers=(ben cy)
 typed_log=$work/typed.log
 : >"$work/approved"
 
+hand_out_connection() {
+  cmp -s "$(host_path ada /home/user/team.connection)" "$(host_path eve /home/user/team.connection)" || send ada team.connection ben cy dee eve
+}
 # Approves the requests that the running command has made.
 approve_printed() {
   local id person approving
-  grep -aoP 'request \K[0-9a-f]{64}' "$typed_log" | uniq | grep -vxFf "$work/approved" >"$work/unapproved" || return 0
+  grep -aoP 'request \K[0-9a-f]{64}' "$typed_log" | uniq | grep -vxFf "$work/approved" >"$typed_log.ids" || return 0
+  hand_out_connection
   while read -r -u 5 id; do
     echo "$id" >>"$work/approved"
     approving=()
-    send ada team.connection ben cy dee eve
     for person in "${approvers[@]}"; do
-      in_terminal "$person" "countersign approve $id --card $person.card --connection team.connection" "$work/$person.log" &
+      in_terminal "$person" "countersign approve $id --card $person.card --connection team.connection" "$typed_log.$person" &
       approving+=("$!")
     done
     for person in "${!approving[@]}"; do
-      wait "${approving[person]}" || say "${approvers[person]} could not approve: $(tail -n 3 "$work/${approvers[person]}.log")"
+      wait "${approving[person]}" || say "${approvers[person]} could not approve: $(tail -n 3 "$typed_log.${approvers[person]}")"
     done
-  done 5<"$work/unapproved"
+  done 5<"$typed_log.ids"
 }
 # try_typed HOST COMMAND: runs it in a terminal while people approve what it asks for, and returns its exit code.
 try_typed() {
@@ -111,9 +114,13 @@ add_all_parties() {
 
 # use_every_key NAME: signs a file and a certificate, decrypts the first day's note, and changes the ring.
 use_every_key() {
-  typed ada "echo $1 >$1 && countersign sign $1 --key main && openssl dgst -sha256 -verify main.pem -signature $1.sig $1"
-  typed ada "countersign ca issue leaf.csr --key ca --profile server -o $1.pem && openssl verify -CAfile root.pem $1.pem"
+  local uses=() use
+  typed_log=$work/sign.log typed ada "echo $1 >$1 && countersign sign $1 --key main && openssl dgst -sha256 -verify main.pem -signature $1.sig $1" &
+  uses+=("$!")
+  typed_log=$work/issue.log typed ada "countersign ca issue leaf.csr --key ca --profile server -o $1.pem && openssl verify -CAfile root.pem $1.pem" &
+  uses+=("$!")
   typed par "countersign service do decrypt $note_terms note.enc --output $1 && cmp $1 note"
+  for use in "${uses[@]}"; do wait "$use"; done
   typed ada "countersign key limits ca --max-lifetime $((1000 + SECONDS))d"
   has_line 'is active' "$typed_log" || fail "the ring made no change: $(cat "$typed_log")"
 }
