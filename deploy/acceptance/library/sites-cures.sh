@@ -53,7 +53,7 @@ type_cure() {
   mapfile -t steps < <(jq -c --arg holds "$2" '.cure | (map(select(.condition | test($holds))) | select(length > 0)) // map(select(.condition == "")) | .[]' <<<"$1")
   [ ${#steps[@]} -gt 0 ] || fail "the finding has no cure: $1"
   for step in "${steps[@]}"; do
-    [ -n "$(jq -r .shell <<<"$step")" ] || fail "the cure has a step that is no command: $step"
+    [ -n "$(jq -r .shell <<<"$step")" ] || { say "  by hand: $(jq -r .action <<<"$step")" && continue; }
     party=$(jq -r '.on // ""' <<<"$step")
     type_step "$(if [ -n "$party" ]; then host_of "$party"; else jq -r .host <<<"$1"; fi)" "$(jq -r .shell <<<"$step")"
   done

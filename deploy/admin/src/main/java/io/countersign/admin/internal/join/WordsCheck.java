@@ -5,6 +5,8 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 
 /**
  * The comparison of join requests' words with those that their makers read aloud.
@@ -27,7 +29,8 @@ public record WordsCheck(List<String> words, Prompt prompt) {
 
   /** Has somebody vouch for each request: it proves possession of keys, but not whose they are. */
   public void confirm(List<Claim> claims, Listener listener) throws IOException {
-    if (!words.isEmpty() && !words.equals(claims.stream().map(Claim::words).toList())) {
+    if (!words.isEmpty()
+        && !spoken(words.stream()).equals(spoken(claims.stream().map(Claim::words)))) {
       throw new AdminException(
           Reason.INTEGRITY,
           "the join request has other words than --words, so nothing was changed: get the file"
@@ -39,6 +42,13 @@ public record WordsCheck(List<String> words, Prompt prompt) {
         confirm(claim, listener);
       }
     }
+  }
+
+  /** Words that were read aloud have no case and no hyphens. */
+  private static List<String> spoken(Stream<String> written) {
+    return written
+        .map(one -> one.toLowerCase(Locale.ROOT).replaceAll("[\\s,-]+", " ").strip())
+        .toList();
   }
 
   private void confirm(Claim claim, Listener listener) throws IOException {
