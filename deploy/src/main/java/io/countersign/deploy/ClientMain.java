@@ -13,7 +13,6 @@ final class ClientMain {
           "demo",
           "up",
           "down",
-          "doctor",
           "node",
           "backup",
           "restore",
@@ -49,7 +48,7 @@ final class ClientMain {
             : Optional.empty();
     if (damage.isPresent()) {
       fail(damage.get());
-    } else if (isIn(NODE_COMMANDS, line) && !makesRequester(line)) {
+    } else if (isIn(NODE_COMMANDS, line) && !makesRequester(line) && !replacesParty(line)) {
       refuse("this command is not in the client archive");
     } else if (windows && isIn(POSIX_COMMANDS, line)) {
       refuse("this command does not run on Windows");
@@ -71,6 +70,16 @@ final class ClientMain {
             || Collections.indexOfSubList(line, List.of("--role", "requester")) >= 0;
     boolean otherRole = !requester && line.stream().anyMatch(word -> word.startsWith("--role"));
     return isIn(Set.of("node new", "node install"), line) && !otherRole;
+  }
+
+  /**
+   * Returns true for the administrator's side of a replacement, and for a card that replaces a
+   * requester.
+   */
+  static boolean replacesParty(List<String> line) {
+    boolean byCard = line.stream().anyMatch(word -> word.matches("--(card|connection)(=.*)?"));
+    return isIn(Set.of("node welcome", "node replace"), line)
+        && (byCard || !line.contains("--local"));
   }
 
   private static boolean isIn(Set<String> commands, List<String> line) {

@@ -28,6 +28,18 @@ class ClientMainTest {
 
   @ParameterizedTest
   @CsvSource({
+    "node replace operator --local --card ada.card, true",
+    "node replace fra.rebuild, true",
+    "node welcome, true",
+    "node replace pulse --local, false",
+    "node start fra --card ada.card, false"
+  })
+  void anAdministratorReplacesALostParty(String line, boolean runs) {
+    assertThat(ClientMain.replacesParty(List.of(line.split(" ")))).isEqualTo(runs);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
     "CN=??, CN=山田, Cp1252, U+5C71",
     "CN=Lukasz, CN=Łukasz, Cp1252, U+0141",
     "CN=Łukasz, CN=Łukasz, Cp1250,",
