@@ -36,10 +36,12 @@ public record PendingRefreshes(Path directory, Clock clock) {
         || Files.getLastModifiedTime(file).toInstant().plus(REPETITION).isBefore(clock.instant())) {
       return false;
     }
-    Matcher note = NOTE.matcher(TextFile.line(file, Jws.MAX_CHARS));
-    return note.matches()
-        && !note.group(1).equals(sharing(key))
-        && ring.sequence() <= Long.parseLong(note.group(2));
+    String line = TextFile.line(file, Jws.MAX_CHARS);
+    Matcher note = NOTE.matcher(line);
+    if (!note.matches()) {
+      return !line.equals(sharing(key)); // Earlier releases noted no record.
+    }
+    return !note.group(1).equals(sharing(key)) && ring.sequence() <= Long.parseLong(note.group(2));
   }
 
   /**

@@ -8,6 +8,7 @@ import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -28,5 +29,10 @@ class PendingRefreshesTest {
 
     people.take(ring, people.add(RingChange.of(ring), "ada", List.of("device-1")));
     assertThat(begun.isDone(ring, ring.key(TestRing.MAIN).orElseThrow())).isFalse();
+
+    // The note as release 0.4.0 wrote it.
+    Path note = directory.resolve("begun-refresh-main");
+    Files.writeString(note, Files.readString(note).replaceFirst(" until .*", ""));
+    assertThat(begun.isDone(ring, ring.key(TestRing.MAIN).orElseThrow())).isTrue();
   }
 }
