@@ -4,6 +4,7 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.ChangeSettings;
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.internal.assessment.Cures;
 import io.countersign.deploy.local.RingFolder;
@@ -50,7 +51,11 @@ public final class Backups {
     try (RingUpdater updater = RingUpdater.open(folder, settings, listener)) {
       List<Custody.Copy> copies = plan.copies(updater.ring(), words);
       updater.requireVersion(AccessPolicy.RECORD_VERSION, "it lists backups");
-      new ReceiptExchange(folder, updater.ring()).withdraw(copies);
+      if (settings.proposer().isPresent()) {
+        Copies.requireNoneForgotten(updater.ring(), RecordSync.texts(updater.session()), copies);
+      } else {
+        new ReceiptExchange(folder, updater.ring()).withdraw(copies);
+      }
       List<Sealer.Sealed> sealed = new ArrayList<>();
       List<String> elsewhere = new ArrayList<>();
       updater.whenActive(() -> seal(updater, sealer, copies, sealed, elsewhere));

@@ -3,12 +3,15 @@ package io.countersign.admin.internal.backup;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyState;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -142,6 +145,26 @@ public final class Copies {
     return listed
         .filter(view -> !view.current())
         .map(view -> "this copy is %s, because %s".formatted(view.state(), view.reason()));
+  }
+
+  /** Refuses to list a forgotten copy again, for a card, which cannot withdraw its receipts. */
+  static void requireNoneForgotten(Ring ring, List<String> records, List<Custody.Copy> copies) {
+    for (String record : records) {
+      String payload =
+          new String(
+              Jws.parse(record, RingRecord.TYPE, Jws.MAX_CHARS).payload().toByteArray(),
+              StandardCharsets.UTF_8);
+      for (Custody.Copy copy : copies) {
+        if (!HotStandbys.isHot(copy)
+            && ring.policy().custody().copy(copy.id()).isEmpty()
+            && payload.contains(copy.id())) {
+          throw new AdminException(
+              Reason.REFUSED,
+              "the forgotten copy %s of %s had the same custodians, and its receipt would confirm this one: give --custodians in another order, or run this as a requester"
+                  .formatted(copy.id(), copy.party()));
+        }
+      }
+    }
   }
 
   private static AdminException refused(BackupFile file, String why) {

@@ -104,7 +104,7 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
    */
   void withdraw(List<Custody.Copy> copies) throws IOException, InterruptedException {
     List<String> fresh = copies.stream().map(Custody.Copy::id).filter(id -> !isListed(id)).toList();
-    if (!fresh.isEmpty() && folder.hasRequester()) {
+    if (!fresh.isEmpty()) {
       NodeKeys.Sources own = requester();
       try (NodeKeys keys = NodeKeys.open(own, Clock.systemUTC())) {
         deliver(
@@ -114,8 +114,6 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
                         CopyReceipt.sign(ring, id, "", own.party(), keys.identity(), Instant.now()))
                 .toList(),
             Listener.SILENT);
-      } catch (ConfigException replaced) {
-        // A card proposes the change, and this requester's statements no longer count.
       }
     }
   }

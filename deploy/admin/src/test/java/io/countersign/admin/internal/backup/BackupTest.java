@@ -38,6 +38,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -359,6 +360,29 @@ class BackupTest {
     assertThat(shown(first, withdrawal, own)).isEqualTo("unconfirmed");
     assertThatThrownBy(() -> CopyReceipt.verified(withdrawal, ring))
         .hasMessageContaining("can confirm it");
+  }
+
+  @Test
+  void aCardListsAForgottenCopyOnlyUnderAnotherId() {
+    TestPeople people = new TestPeople(MADE);
+    Custody.Copy copy = copy(2);
+    List<String> records =
+        List.of(
+            MADE.text(),
+            people.upgrade(ring),
+            people.take(ring, RingChange.of(ring).custody(custody -> custody.with(copy))));
+    Copies.requireNoneForgotten(ring, records, List.of(copy));
+    sign(RingChange.of(ring).custody(custody -> custody.withoutCopy(copy.id())));
+
+    assertThatThrownBy(() -> Copies.requireNoneForgotten(ring, records, List.of(copy)))
+        .hasMessageContaining("in another order");
+    List<Custody.Custodian> reversed = new ArrayList<>(copy.custodians());
+    Collections.reverse(reversed);
+    Copies.requireNoneForgotten(
+        ring,
+        records,
+        List.of(
+            CopyEntries.draft(ring, ring.party(DEVICE).orElseThrow(), copy.kind(), 2, reversed)));
   }
 
   @Test
