@@ -60,6 +60,19 @@ final class CopyFindings {
     }
     String subject = AuthorityFindings.subject(one.key());
     return Stream.of(
+            copies(one)
+                .loss()
+                .map(
+                    text ->
+                        Finding.of(
+                            "ca-certificates-missing",
+                            subject,
+                            State.ADVICE,
+                            text,
+                            Step.byHand(
+                                "enter each again from its file, or revoke it with 'ca revoke --serial SERIAL --allow-unknown'"),
+                            Step.byHand(
+                                "to give up the rest, empty the directory ca-copies of that device while the coordinator runs"))),
             named(copies(one).earlier())
                 .map(
                     devices ->

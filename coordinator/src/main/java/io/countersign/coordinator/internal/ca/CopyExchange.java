@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,6 +40,8 @@ final class CopyExchange {
 
   /** No single device can then hide a certificate, or plant a chain. */
   private static final int WITNESSES = 2;
+
+  private static final int SHOWN_PER_DEVICE = 5;
 
   private record Heard(Instant at, long record, Instant due) {}
 
@@ -117,12 +120,35 @@ final class CopyExchange {
     boolean chainless = database.chain(key).isEmpty();
     List<String> unread =
         names(of(key), one -> one.state() != State.EARLIER && !one.isComparedWith(generation));
+    int blind =
+        names(
+                of(key),
+                one ->
+                    !one.isComparedWith(generation)
+                        || one.state() == State.EARLIER
+                        || one.state() == State.FAILING)
+            .size();
     return new CopyStanding(
         names(up(key), one -> one.isRestoring() && !one.isComparedWith(generation)),
-        unread.size() < witnesses(key) ? List.of() : unread,
+        blind < witnesses(key) ? List.of() : unread,
         names(of(key), one -> one.state() == State.EARLIER),
         names(up(key), one -> one.state() == State.FAILING),
-        names(up(key), one -> chainless && !one.chains().isEmpty()));
+        names(up(key), one -> chainless && !one.chains().isEmpty()),
+        unread,
+        damaged(database, key));
+  }
+
+  private List<String> damaged(CaDatabase database, Ring.KeySet key) throws IOException {
+    List<String> shown = new ArrayList<>();
+    for (DeviceCopies one : of(key)) {
+      int most = shown.size() + SHOWN_PER_DEVICE;
+      for (String name : new TreeSet<>(one.damaged())) {
+        if (shown.size() < most && !database.copied().has(key, name)) {
+          shown.add(CopyLine.shown(name) + " at " + one.device());
+        }
+      }
+    }
+    return shown;
   }
 
   private CompletionStage<Boolean> compare(Ring.KeySet key, DeviceCopies one) {

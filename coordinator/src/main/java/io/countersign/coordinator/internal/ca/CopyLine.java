@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.ca;
 
 import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.math.BigInteger;
 import java.util.Base64;
 import java.util.Locale;
 import java.util.Optional;
@@ -41,6 +42,13 @@ record CopyLine(String name, Octets value) {
 
   static String entryOf(String name) {
     return name.substring(name.indexOf('-') + 1, name.length() - 1);
+  }
+
+  /** Returns the type and the serial number, as commands take it. */
+  static String shown(String name) {
+    String entry = entryOf(name);
+    boolean decimal = typeOf(name) == CertificateType.SSH && entry.matches("[0-9a-f]+");
+    return typeOf(name).label() + " " + (decimal ? new BigInteger(entry, 16).toString() : entry);
   }
 
   /** Returns when a chain was stored. */

@@ -23,12 +23,14 @@ import java.util.stream.IntStream;
  */
 final class CopyScan {
   private static final int CHAINS_MAX = 4;
+  private static final int DAMAGED_MAX = 1000;
 
   private final CopyParties parties;
   private final String device;
   private final Ring.KeySet key;
   private final List<String> stored;
   private final Runnable onRestored;
+  private final Set<String> damaged = new HashSet<>();
   private final BitSet copied = new BitSet();
   private final TreeMap<String, CopyLine> chains = new TreeMap<>();
 
@@ -41,8 +43,9 @@ final class CopyScan {
    * @param size of the device's file
    * @param lacking the stored certificates of which the device has no copy
    * @param chains its latest chains for the key
+   * @param damaged some names that it lists, and that the database still lacks
    */
-  record Result(long size, List<String> lacking, List<CopyLine> chains) {}
+  record Result(long size, List<String> lacking, List<CopyLine> chains, Set<String> damaged) {}
 
   /** The device says that it cannot store or read its copies. */
   static final class NotKept extends IllegalStateException {
@@ -83,7 +86,8 @@ final class CopyScan {
                         .filter(at -> !copied.get(at))
                         .mapToObj(stored::get)
                         .toList(),
-                    List.copyOf(chains.values())));
+                    List.copyOf(chains.values()),
+                    Set.copyOf(damaged)));
   }
 
   private CompletionStage<Long> from(long position, boolean all) {
@@ -141,7 +145,8 @@ final class CopyScan {
                   last = last.thenCompose(before -> take(line.get()));
                 }
               }
-              return last;
+              return last.thenCompose(
+                  done -> parties.search(database -> noteDamaged(database, names)));
             });
   }
 
@@ -168,6 +173,19 @@ final class CopyScan {
       onRestored.run();
     }
     return restored;
+  }
+
+  private boolean noteDamaged(CaDatabase database, Set<String> fetched) throws IOException {
+    for (String name : fetched) {
+      // The second certificate of a serial number may be stored under another name.
+      if (damaged.size() < DAMAGED_MAX
+          && CopyLine.isCertificate(name)
+          && !CopyLine.entryOf(name).contains("x")
+          && !database.copied().has(key, name)) {
+        damaged.add(name);
+      }
+    }
+    return true;
   }
 
   private boolean noteChain(CopyLine line) {

@@ -50,6 +50,7 @@ final class DeviceCopies {
   private final Set<CopyLine> chains = ConcurrentHashMap.newKeySet();
   private final AtomicInteger restored = new AtomicInteger();
   private volatile State state = State.SILENT;
+  private volatile Set<String> damaged = Set.of();
   private volatile boolean stale = true;
   private volatile long size = UNKNOWN;
 
@@ -76,6 +77,10 @@ final class DeviceCopies {
 
   Set<CopyLine> chains() {
     return Set.copyOf(chains);
+  }
+
+  Set<String> damaged() {
+    return damaged;
   }
 
   boolean isRestoring() {
@@ -165,6 +170,15 @@ final class DeviceCopies {
                         afterRestoring.run();
                       }
                       unsent.addAll(found.lacking());
+                      unsent.addAll(damaged); // Another device may have returned them.
+                      if (!damaged.containsAll(found.damaged())) {
+                        LOG.warn(
+                            "{} has damaged copies of key {}: {}",
+                            device,
+                            key.name(),
+                            found.damaged());
+                      }
+                      damaged = found.damaged();
                       chains.addAll(found.chains());
                       chains.retainAll(found.chains());
                       size = found.size();

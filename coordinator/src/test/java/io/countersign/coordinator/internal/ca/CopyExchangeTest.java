@@ -122,7 +122,8 @@ class CopyExchangeTest implements CopyParties {
     assertThat(database.chain(KEY)).isEmpty();
 
     exchange.reported(ALL.get(1), 1);
-    assertThat(standing()).isEqualTo(CopyStanding.NONE);
+    assertThat(standing().doubt()).isEmpty();
+    assertThat(standing().uncompared()).containsExactly(ALL.get(2));
     assertThat(database.chain(KEY)).contains(chain);
     assertThat(audited).containsExactly(ALL.get(0) + "," + ALL.get(1));
     assertThat(files).hasToString(kept);
@@ -153,7 +154,28 @@ class CopyExchangeTest implements CopyParties {
         new CopyLine("ssh-9.", padded), CopyLine.ofChain(1, padded));
     start("second", ALL);
     assertThat(listed()).isEqualTo(before);
+    assertThat(standing().damaged()).containsExactly("ssh 9 at " + ALL.get(0));
+    files.remove(ALL.get(0));
     assertThat(standing()).isEqualTo(CopyStanding.NONE);
+  }
+
+  @Test
+  void aDamagedCopyIsNamedUntilAnotherDeviceReturnsItAndIsThenReplaced() throws IOException {
+    issue(7, 2040);
+    files.put(ALL.get(0), new StringBuilder("\n?? x509-7.\n"));
+    start("second", ALL.subList(0, 1));
+    assertThat(standing().damaged()).containsExactly("x509 7 at " + ALL.get(0));
+    exchange.reported(ALL.get(1), 1);
+    assertThat(standing().damaged()).isEmpty();
+    start("third", ALL.subList(0, 1));
+    assertThat(listed()).hasSize(1);
+  }
+
+  @Test
+  void oneSilentDeviceMattersIfTheOthersKeepNoCopies() {
+    earlier.addAll(ALL.subList(1, 3));
+    start("second", ALL.subList(1, 3));
+    assertThat(standing().unread()).containsExactly(ALL.get(0));
   }
 
   @Test

@@ -11,15 +11,29 @@ import java.util.Optional;
  * @param earlier those of a release that keeps no copies
  * @param failing those that cannot store or read copies
  * @param chainAt those that have a chain while the database has none
+ * @param uncompared as {@code unread}, also while the others should suffice
+ * @param damaged some certificates that the database lacks, as {@code TYPE SERIAL at DEVICE}, which
+ *     a device names and cannot return. That is only its claim
  */
 public record CopyStanding(
     List<String> rebuilding,
     List<String> unread,
     List<String> earlier,
     List<String> failing,
-    List<String> chainAt) {
+    List<String> chainAt,
+    List<String> uncompared,
+    List<String> damaged) {
   public static final CopyStanding NONE =
-      new CopyStanding(List.of(), List.of(), List.of(), List.of(), List.of());
+      new CopyStanding(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+
+  /** Names the certificates that are said to be missing, if there are any. */
+  public Optional<String> loss() {
+    return damaged.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "the CA database lacks certificates whose copies are damaged, such as "
+                + String.join(", ", damaged));
+  }
 
   /** Says why the database may lack certificates; empty if nothing suggests it. */
   public Optional<String> doubt() {

@@ -74,7 +74,9 @@ public record DeviceCrls(
             names(copies, "unread"),
             names(copies, "earlier"),
             names(copies, "failing"),
-            names(copies, "chainAt")));
+            names(copies, "chainAt"),
+            names(copies, "uncompared"),
+            names(copies, "damaged")));
   }
 
   private static List<String> names(JsonNode object, String field) {
@@ -101,6 +103,14 @@ public record DeviceCrls(
                 .map(
                     text ->
                         text + ": repeat this command when 'countersign status' no longer says so"),
+            Optional.of(copies.uncompared())
+                .filter(names -> !names.isEmpty() && copies.doubt().isEmpty())
+                .map(
+                    names ->
+                        "the CA database is not compared with "
+                            + String.join(", ", names)
+                            + ": if the coordinator was restored, repeat this command when all devices run"),
+            copies.loss().map(text -> text + ": see 'countersign status'"),
             problem(key))
         .flatMap(Optional::stream)
         .toList();
