@@ -13,6 +13,7 @@ import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.RecordDraft;
@@ -71,6 +72,7 @@ final class FreshVectors {
     notes();
     mandates();
     records();
+    proposals();
     chains();
     Map<String, Octets> cards = new TreeMap<>();
     for (String name : List.of("ada", "bo", "cy", "dee")) {
@@ -146,14 +148,15 @@ final class FreshVectors {
             .policy(p -> p.with(new AccessPolicy.Requester(VISITOR, "cy", List.of(MAIN))))
             .policy(p -> p.withClasses(List.of(site)));
     texts.add(people.take(ring, settings));
+    texts.add(people.upgrade(ring));
     histories.put(PageVectors.PEOPLE, texts);
 
     String next = text(TestPeople.draft(ring, RingChange.of(ring).revoke("dee")).payload());
     Map.of(
             "a repeated field", next.replaceFirst("\\{", "{\"offset\":0,"),
             "an unknown field", next.replaceFirst("\\{", "{\"more\":0,"),
-            "a later version", next.replace("\"v\":3", "\"v\":6"),
-            "an earlier version", next.replace("\"v\":3", "\"v\":2"),
+            "a later version", next.replace("\"v\":5", "\"v\":6"),
+            "an earlier version", next.replace("\"v\":5", "\"v\":2"),
             "another predecessor", next.replace(ring.hash().hex(), ring.genesis().hex()),
             "an earlier date", next.replaceFirst("\"issued\":\\d+", "\"issued\":1"),
             "an edit beyond its list", next.replaceFirst("(at..:)\\d\\d", "$199"),
@@ -289,6 +292,21 @@ final class FreshVectors {
     String json = text(made.adminRequest(local, now).jws().payload());
     Jws named = signedBy(REQUESTER, json.replace("document.txt", "local-5-class-site"));
     put("a local change", "ada", "approve", named, Octets.of(local), List.of());
+  }
+
+  private void proposals() {
+    byte[] next = TestPeople.draft(ring, RingChange.of(ring).revoke("dee")).octets();
+    SignedRequest change = made.adminRequest(next, now);
+    Octets content = Octets.of(next);
+    approve("a card's proposal", "bo", proposedByAda(change, "ada"), content);
+    approve("one's own proposal", "ada", proposedByAda(change, "ada"), content);
+    approve("a proposal in another's name", "bo", proposedByAda(change, "cy"), content);
+    approve("a card's proposal of a document", "bo", proposedByAda(document(), "ada"), TEXT);
+  }
+
+  private SignedRequest proposedByAda(SignedRequest like, String signer) {
+    byte[] json = text(like.jws().payload()).replace(REQUESTER, "ada").getBytes(UTF_8);
+    return people.request(ring, signer, Json.read("request", json, SigningRequest.class));
   }
 
   private void chains() {

@@ -85,6 +85,13 @@ export function requestingCard(ring, requester) {
   return delegations.served.some(own) && !delegations.held.some(own) && people.find(own)?.agentClass === '' ? card : undefined;
 }
 
+/** Returns a person's card, if it may propose changes under their own name. @param {Ring} ring @param {string} name */
+function proposingCard(ring, name) {
+  const own = (/** @type {{name: string}} */ one) => one.name === name;
+  if (ring.version < 5 || !ring.policy.people.some(own) || ring.policy.delegations.roles.some(own)) return undefined;
+  return ring.registrations(name).find((at) => at.keys.includes(ADMIN_KEY) && !ring.revokes(at));
+}
+
 /**
  * Verifies the requester's signature, and that the request has this id.
  * @param {Ring} ring @param {string} id @param {string} text @returns {Promise<Signed>}
@@ -101,14 +108,17 @@ export async function verifyRequest(ring, id, text) {
   const bounded = notAfter <= Math.min(LAST_SECOND, notBefore + 400 * 86_400);
   check(notBefore > 0 && notAfter > notBefore && bounded, 'request', 'the validity must be 1 second to 400 days');
 
-  const requester = ring.party(request.requester);
-  const registered = requester && (['requester', 'service'].includes(requester.role) || isAutomatic(ring, request));
-  check(registered, 'request:requester', `${request.requester} is not a registered requester`);
+  const party = ring.party(request.requester);
+  const proposer = jws.alg === 'RS256' ? proposingCard(ring, request.requester) : undefined;
+  const requester = party && (['requester', 'service'].includes(party.role) || isAutomatic(ring, request)) ? party : proposer;
+  check(requester, 'request:requester', `${request.requester} is not a registered requester`);
   const oidc = ring.policy.requesters.find(({ name }) => name === request.requester)?.oidc;
   const job = oidc && (await verifyJob(jws, request, oidc, ring.genesis));
   const forCard = ['document', 'cms', 'x509', 'crl'].includes(purpose) && key !== ADMIN_KEY;
   const card = jws.alg === 'RS256' && forCard ? requestingCard(ring, request.requester) : undefined;
   if (!oidc) await verifyJws(jws, (card ?? requester).key, 'request:signature');
+  const forChange = ['admin', 'unlock'].includes(purpose) || (key === ADMIN_KEY && purpose === 'x509');
+  check(!proposer || forChange, 'request:rights', 'a card only proposes changes');
   check(hex(await sha256(jws.payload)) === id, 'request:id', 'the coordinator sent another request than was asked for');
   return { id, text, request, ...(job && { job }) };
 }

@@ -7,7 +7,7 @@ import { ADMIN_KEY } from './ring.js';
 
 /** @import {BatchEntry, Grant, Request} from './request.js' */
 /** @import {Agent, Ring} from './ring.js' */
-/** @typedef {Pick<Request, 'key' | 'name' | 'requester'>} Named */
+/** @typedef {Pick<Request, 'key' | 'name' | 'requester'> & {purpose?: string}} Named */
 
 export const CLOCK_SKEW = 120;
 
@@ -31,8 +31,9 @@ export function localClass(ring, { key, name }) {
 }
 
 /** @param {Ring} ring @param {Named} request @param {string} person */
-export const isOwn = (ring, { requester, key }, person) =>
-  ring.policy.requesters.some((one) => one.name === requester && one.person === person) && !ring.settings(key).selfApproval;
+export const isOwn = (ring, { requester, key, purpose }, person) =>
+  ((requester === person && purpose !== 'unlock') || ring.policy.requesters.some((one) => one.name === requester && one.person === person)) &&
+  !ring.settings(key).selfApproval;
 
 /** Returns true if this registration's device takes its approval of the request. @param {Ring} ring @param {Named} request @param {Agent} at */
 export const serves = (ring, request, at) =>
@@ -53,6 +54,8 @@ export function requireSignable(ring, { request, content, batch, grant }, now) {
   const keys = ring.policy.requesters.find((one) => one.name === requester)?.keys;
   const may = !keys || keys.includes(request.key) || (purpose === 'admin' && keys.includes(ADMIN_KEY));
   allow(may, 'request:rights', `the requester ${requester} may not use key ${request.key}`);
+  const proposer = ring.agent(requester);
+  allow(!proposer || request.notAfter <= cardEnd(proposer, request), 'request:rights', `the card of ${requester} expires before the request`);
   const clock = `and this computer's clock says ${time(now)}`;
   allow(now >= request.notBefore - CLOCK_SKEW, 'request:not-yet', `the request starts at ${time(request.notBefore)}, ${clock}`);
   allow(now < request.notAfter, 'request:expired', `the request ended at ${time(request.notAfter)}, ${clock}`);

@@ -42,9 +42,12 @@ export async function inboxPage({ session, signal }) {
   /** A person counts once at a device. @param {RequestView} view @param {string} device */
   const countsAt = (view, device) => approvedFor(view, me).some((principal) => ring.agent(principal, device));
 
+  /** Only the signed request has the purpose. @param {RequestView} view @param {string} name */
+  const askedBy = (view, name) => isOwn(ring, rows.get(view.id)?.signed?.request ?? view, name);
+
   /** Returns the name in which this person can still decide, if any. @param {RequestView} view */
   const seatOf = (view) => (['collecting', 'waiting-for-devices'].includes(view.state) ? [me, ...others] : []).find((name) =>
-    decisionOf(view, name) === 'open' && !isOwn(ring, view, name) && !isOwn(ring, view, me) && (name === me || decisionOf(view, me) === 'open') &&
+    decisionOf(view, name) === 'open' && !askedBy(view, name) && !askedBy(view, me) && (name === me || decisionOf(view, me) === 'open') &&
     ring.registrations(name).some((at) => serves(ring, view, at) && !countsAt(view, at.device)));
 
   /** @param {string} id */

@@ -28,7 +28,7 @@ function withoutRight({ ring, name }) {
     return card(title, h('p', {}, 'Members of a class cannot request in the console.'));
   }
   const [step, command] = ring.version < 4 && ring.policy.requesters.some(({ person }) => person === name)
-    ? ['move the ring to records of version 4', 'key refresh --all --upgrade-records']
+    ? ['upgrade the ring', 'ring upgrade']
     : ['link you to a requester', `member rights REQUESTER --person ${name}`];
   return card(title, h('p', {}, `Ask an administrator to ${step}:`), copyable('command', `countersign ${command}`));
 }
