@@ -61,6 +61,18 @@ final class CopyFindings {
     String subject = AuthorityFindings.subject(one.key());
     return Stream.of(
             copies(one)
+                .gap()
+                .map(
+                    text ->
+                        Finding.of(
+                            "ca-inventory-partial",
+                            subject,
+                            State.ADVICE,
+                            text,
+                            Step.byHand(
+                                "enter each earlier certificate that you have, and the root last, which ends this advice: 'openssl asn1parse -in FILE -strparse 4 -noout -out FILE.tbs', then 'countersign sign FILE.tbs --key %s'"
+                                    .formatted(one.key())))),
+            copies(one)
                 .loss()
                 .map(
                     text ->

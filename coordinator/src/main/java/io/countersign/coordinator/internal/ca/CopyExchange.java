@@ -135,7 +135,18 @@ final class CopyExchange {
         names(up(key), one -> one.state() == State.FAILING),
         names(up(key), one -> chainless && !one.chains().isEmpty()),
         unread,
-        damaged(database, key));
+        damaged(database, key),
+        (unread.isEmpty() || blind < witnesses(key)) && lacksOwnRoot(database, key));
+  }
+
+  private static boolean lacksOwnRoot(CaDatabase database, Ring.KeySet key) throws IOException {
+    Optional<KeyChain> root = database.chain(key).filter(chain -> chain.isRootOf(key));
+    if (root.isEmpty()) {
+      return false;
+    }
+    String entry =
+        Inventory.nameOf(CertificateType.X509.facts(root.get().certificates().get(0)).serial());
+    return !database.copied().has(key, CopyLine.nameOf(CertificateType.X509, entry));
   }
 
   private List<String> damaged(CaDatabase database, Ring.KeySet key) throws IOException {

@@ -108,6 +108,19 @@ class CopyExchangeTest implements CopyParties {
   }
 
   @Test
+  void aRootThatNoInventoryHasShowsALossFromBeforeTheCopies() throws IOException {
+    byte[] root = TestCrls.root(KEY.publicKey());
+    sign(root);
+    KeyChain chain = database.chain(KEY).orElseThrow();
+    files.clear();
+    start("second", ALL);
+    database.replaceChain(KEY, chain);
+    assertThat(standing().gap()).isPresent();
+    sign(root);
+    assertThat(standing().gap()).isEmpty();
+  }
+
+  @Test
   void oneDeviceReturnsTheCertificatesAndTwoReturnTheChain() throws IOException {
     sign(TestCrls.root(KEY.publicKey()));
     issue(7, 2040);

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param uncompared as {@code unread}, also while the others should suffice
  * @param damaged some certificates that the database lacks, as {@code TYPE SERIAL at DEVICE}, which
  *     a device names and cannot return. That is only its claim
+ * @param beganLate true if the key has signed its root, and no database or copy has that entry
  */
 public record CopyStanding(
     List<String> rebuilding,
@@ -22,9 +23,11 @@ public record CopyStanding(
     List<String> failing,
     List<String> chainAt,
     List<String> uncompared,
-    List<String> damaged) {
+    List<String> damaged,
+    boolean beganLate) {
   public static final CopyStanding NONE =
-      new CopyStanding(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+      new CopyStanding(
+          List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), false);
 
   /** Names the certificates that are said to be missing, if there are any. */
   public Optional<String> loss() {
@@ -33,6 +36,14 @@ public record CopyStanding(
         : Optional.of(
             "the CA database lacks certificates whose copies are damaged, such as "
                 + String.join(", ", damaged));
+  }
+
+  /** Says that certificates are missing of which nobody knows the number, if that is so. */
+  public Optional<String> gap() {
+    return beganLate
+        ? Optional.of(
+            "the CA database began after this CA did, as after a loss under an earlier release or an import, so it lacks what was issued before")
+        : Optional.empty();
   }
 
   /** Says why the database may lack certificates; empty if nothing suggests it. */

@@ -76,7 +76,8 @@ public record DeviceCrls(
             names(copies, "failing"),
             names(copies, "chainAt"),
             names(copies, "uncompared"),
-            names(copies, "damaged")));
+            names(copies, "damaged"),
+            copies.path("beganLate").asBoolean()));
   }
 
   private static List<String> names(JsonNode object, String field) {
@@ -110,7 +111,7 @@ public record DeviceCrls(
                         "the CA database is not compared with "
                             + String.join(", ", names)
                             + ": if the coordinator was restored, repeat this command when all devices run"),
-            copies.loss().map(text -> text + ": see 'countersign status'"),
+            copies.loss().or(copies::gap).map(text -> text + ": see 'countersign status'"),
             problem(key))
         .flatMap(Optional::stream)
         .toList();
