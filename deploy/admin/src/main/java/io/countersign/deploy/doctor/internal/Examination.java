@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -104,16 +105,18 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
             one ->
                 new Diagnosis(
                     node.subject(),
-                    hostVerdict(one) == Verdict.WRONG || node.verdict() == Verdict.WRONG
-                        ? Verdict.WRONG
-                        : Verdict.AWAY,
+                    Collections.max(List.of(hostVerdict(one), node.verdict())),
                     "see its finding",
                     node.parts()))
         .orElse(node);
   }
 
   private static Verdict hostVerdict(Finding finding) {
-    return finding.cause().equals(HostedNode.OUTSIDE) ? Verdict.AWAY : Verdict.WRONG;
+    return switch (finding.cause()) {
+      case HostedNode.UNREPORTED -> Verdict.NOTE;
+      case HostedNode.OUTSIDE -> Verdict.AWAY;
+      default -> Verdict.WRONG;
+    };
   }
 
   /** Returns everything as one tree. */

@@ -40,6 +40,7 @@ import java.util.Optional;
  * <p>Secrets: the node's identity, agreement and TLS keys, while they are compared with the record.
  */
 final class HostedNode {
+  static final String UNREPORTED = "node-cluster-unknown";
   static final String OUTSIDE = "node-outside-cluster";
 
   private final RingFolder folder;
@@ -145,6 +146,7 @@ final class HostedNode {
     }
     return found
         .or(findings::disabled)
+        .or(this::unreported)
         .or(
             () ->
                 Optional.of(
@@ -259,10 +261,21 @@ final class HostedNode {
       case Readiness.OUTSIDE ->
           onceSteady(OUTSIDE, "runs, but is outside the cluster: " + why, cures.catchUp());
       default ->
-          Optional.of(
-              findings.unknown(
-                  "has not said whether it is in the cluster: it has just started, or runs an earlier release",
-                  Step.run("status").at("administrator")));
+          findings.isNew(host.uptime())
+              ? Optional.of(findings.unsettled("has only just started"))
+              : Optional.empty();
     };
+  }
+
+  private Optional<Finding> unreported() {
+    return ring.isInCluster(party) && !unit.get("StatusText").equals(Readiness.INSIDE)
+        ? Optional.of(
+            Finding.of(
+                UNREPORTED,
+                findings.subject(),
+                State.UNKNOWN,
+                "runs and listens, but has not said whether it is in the cluster; releases before 0.5.0 never do",
+                Step.run("status").at("administrator")))
+        : Optional.empty();
   }
 }

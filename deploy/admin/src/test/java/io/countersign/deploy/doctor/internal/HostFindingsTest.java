@@ -123,7 +123,16 @@ class HostFindingsTest {
     units.put("@fra", RUNS + "UnitFileState=disabled\n");
     only("unit-disabled");
     units.put("@fra", RUNS + "StatusText=\n");
-    only("unit-unknown");
+    only("node-cluster-unknown");
+    List<Finding> found = findings();
+    assertThat(
+            new Examination(Diagnoses.group("host", List.of()), found, found)
+                .diagnosis()
+                .verdict()
+                .name())
+        .isEqualTo("NOTE");
+    units.put("@fra", RUNS + "StatusText=\nUnitFileState=disabled\n");
+    only("unit-disabled");
     units.put("@fra", RUNS + "StatusText=outside the cluster\n");
     only("node-outside-cluster");
     listen("tcp", "7F01017F:1BBC");
