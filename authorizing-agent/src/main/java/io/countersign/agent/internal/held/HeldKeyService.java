@@ -99,6 +99,11 @@ public final class HeldKeyService {
         && parts.history().state(serial).filter(KeyState::isLocked).isEmpty();
   }
 
+  /** Returns true if a stored key's owner can use it. One that the log does not know is locked. */
+  public boolean serves(String serial) {
+    return isUsable(serial) && parts.history().state(serial).isPresent();
+  }
+
   /**
    * Writes and syncs an audit log entry.
    *

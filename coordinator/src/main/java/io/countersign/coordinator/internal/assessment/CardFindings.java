@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.assessment;
 
+import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.Ring;
@@ -45,24 +46,62 @@ final class CardFindings {
           "its key was destroyed, or is missing from the files of " + nodes + shares.effect(keys),
           replace(name, nodes));
     }
-    return Finding.of(
+    String text =
+        console.isPresent()
+            ? "awaits its release after a restore of " + nodes
+            : "is locked at %s, by wrong PINs or because that node was put back from a copy"
+                .formatted(nodes);
+    return new Finding(
         "card-locked",
         subject,
-        shares.stopsAny(keys) ? State.NEEDS_STEP : State.ADVICE,
-        (console.isPresent()
-                ? "awaits its release after a restore of "
-                : "is locked by wrong PINs at ")
-            + nodes
-            + shares.effect(keys),
+        State.NEEDS_STEP,
+        text + shares.effect(keys),
         console
             .map(
                 node ->
-                    Cures.at(
-                        ring, node, Step.run("member", "account", "consent", name, "--node", node)))
-            .orElseGet(
-                () ->
-                    Step.run("card", "unlock", name, "--card", "CARD")
-                        .approvedBy("a quorum of the other approvers")));
+                    List.of(
+                        Cures.at(
+                            ring,
+                            node,
+                            Step.run("member", "account", "consent", name, "--node", node))))
+            .orElseGet(() -> unlock(name)));
+  }
+
+  /** Returns a step for each person of a quorum. They pass on the file of consents. */
+  private List<Step> unlock(String name) {
+    List<String> words = new ArrayList<>(List.of(name, "--card", "CARD"));
+    if (!Cures.isLocal(ring)) {
+      words.addAll(List.of("--connection", ring.name() + ".connection"));
+    }
+    Step consent = Cures.run("card unlock", words);
+    return shares.status().agents().stream()
+        .filter(card -> card.name().equals(name) && card.state().equals(Sign.LOCKED))
+        .map(this::quorumBeside)
+        .filter(people -> !people.isEmpty())
+        .findFirst()
+        .map(people -> people.stream().map(consent::at).toList())
+        .orElseGet(() -> List.of(consent.approvedBy("a quorum of the other approvers")));
+  }
+
+  /** Returns enough people with usable cards for all of a card's keys at its device, or nobody. */
+  private List<String> quorumBeside(StatusView.AgentView card) {
+    Delegations record = ring.policy().delegations();
+    int need =
+        shares.livingAt(card.device()).stream()
+            .filter(key -> card.keys().contains(key.name()))
+            .mapToInt(key -> ring.quorum(key, card.device()))
+            .max()
+            .orElse(0);
+    List<String> people =
+        shares.status().agents().stream()
+            .filter(
+                one -> one.device().equals(card.device()) && one.keys().containsAll(card.keys()))
+            .filter(one -> one.node().isEmpty() && one.state().equals(Sign.UP))
+            .map(StatusView.AgentView::name)
+            .filter(one -> record.role(one).isEmpty() && record.servedBy(one).isEmpty())
+            .limit(need)
+            .toList();
+    return people.size() < need ? List.of() : people;
   }
 
   /** A card file needs no node and no invitation, so it can be made whatever else was lost. */

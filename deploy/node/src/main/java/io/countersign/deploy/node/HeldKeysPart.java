@@ -121,7 +121,7 @@ final class HeldKeysPart implements AutoCloseable {
   Map<String, KeptCard> cards() {
     Map<String, KeptCard> cards = new HashMap<>();
     for (HeldFolder.Entry key : service.folder().list()) {
-      cards.put(key.serial(), service.isUsable(key.serial()) ? KeptCard.USABLE : KeptCard.LOCKED);
+      cards.put(key.serial(), service.serves(key.serial()) ? KeptCard.USABLE : KeptCard.LOCKED);
     }
     return cards;
   }

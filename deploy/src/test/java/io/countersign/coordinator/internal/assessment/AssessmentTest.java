@@ -328,4 +328,12 @@ class AssessmentTest {
     assertThat(Json.read("step", Json.write(json), Step.class))
         .isEqualTo(Step.run("doctor").at("fra"));
   }
+
+  @Test
+  void aLockedCardNeedsAStepFromEachPersonOfAQuorum() {
+    reports.state(Sign.LOCKED, "ada");
+    assertThat(only("card-locked", State.NEEDS_STEP).cure())
+        .extracting(Step::on)
+        .containsExactly("bo", "cy");
+  }
 }

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 public enum KeptCard {
   /** Destroyed, erased, or not among the node's files. */
   GONE("gone"),
-  /** Locked by wrong PINs, or an account that awaits its release. */
+  /** Locked by wrong PINs or a rollback, or an account that awaits its release. */
   LOCKED("locked"),
   USABLE("usable");
 

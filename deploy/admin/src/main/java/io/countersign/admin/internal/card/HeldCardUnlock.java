@@ -60,7 +60,7 @@ public record HeldCardUnlock(
     UnlockConsents consents = UnlockConsents.read(path);
     if (!listener.confirm(
         List.of(
-            "This gives whoever has the card file of %s more PIN tries. Consent only if %s has told you that the wrong PINs were theirs."
+            "This gives whoever has the card file of %s more PIN tries. Consent only if %s has told you that the wrong PINs were theirs, or its node was put back from a copy."
                 .formatted(name, name)))) {
       throw new AdminException(Reason.LOCAL, RingUpdater.NOT_CONFIRMED);
     }
