@@ -83,19 +83,16 @@ final class CardFindings {
         .orElseGet(() -> List.of(consent.approvedBy("a quorum of the other approvers")));
   }
 
-  /** Returns enough people with usable cards for all of a card's keys at its device, or nobody. */
+  /** Returns enough people with usable cards for the quorum that a node demands, or nobody. */
   private List<String> quorumBeside(StatusView.AgentView card) {
     Delegations record = ring.policy().delegations();
-    int need =
-        shares.livingAt(card.device()).stream()
-            .filter(key -> card.keys().contains(key.name()))
-            .mapToInt(key -> ring.quorum(key, card.device()))
-            .max()
-            .orElse(0);
+    String device = card.device();
+    List<Ring.KeySet> keys =
+        ring.swa().indexOf(device).isPresent() ? List.of(ring.swa()) : ring.keysOf(device);
+    int need = keys.stream().mapToInt(key -> ring.quorum(key, device)).max().orElse(0);
     List<String> people =
         shares.status().agents().stream()
-            .filter(
-                one -> one.device().equals(card.device()) && one.keys().containsAll(card.keys()))
+            .filter(one -> one.device().equals(device))
             .filter(one -> one.node().isEmpty() && one.state().equals(Sign.UP))
             .map(StatusView.AgentView::name)
             .filter(one -> record.role(one).isEmpty() && record.servedBy(one).isEmpty())
