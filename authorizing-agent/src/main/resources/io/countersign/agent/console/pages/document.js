@@ -1,6 +1,7 @@
 // Shows what a request would sign. Text, batches and grants are read in this page; the node describes the other kinds.
 import { base64url, fromBase64 } from '../core/bytes.js';
 import { readJson } from '../core/json.js';
+import { ADMIN_KEY } from '../core/ring.js';
 import { dateTime, fill, h, safeText, size } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { badge, button, errorNotice, facts, notice } from '../ui/parts.js';
@@ -31,6 +32,16 @@ export const sizeOf = (bytes) => (bytes < 0 ? 'size unknown' : size(bytes));
 
 /** @param {Review} described */
 export const headlineOf = ({ headline }) => `${headline.kind}: ${headline.sentence}`;
+
+/** Warns of the keys that a verified request may lose, for when the node describes nothing. @param {Signed} signed */
+export function lossWarnings({ request: { loseKeys } }) {
+  const keys = loseKeys?.split(',') ?? [];
+  const names = [...(keys.includes(ADMIN_KEY) ? [`the admin key ${ADMIN_KEY}`] : []), ...keys.filter((key) => key !== ADMIN_KEY)];
+  return names.length > 0 ? [`Accept losing for good: ${names.join(', ')}`] : [];
+}
+
+/** The headline of a request that the node has not described. @param {Signed} signed */
+export const plainHeadline = (signed) => [...lossWarnings(signed), signed.request.name].join('; ');
 
 /** @param {string[]} warnings */
 export function warningList(warnings) {

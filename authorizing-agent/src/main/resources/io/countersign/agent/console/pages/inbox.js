@@ -7,7 +7,7 @@ import { announce, fill, h, safeText, time, withoutCodes } from '../ui/dom.js';
 import { arrange, keepingFocus } from '../ui/list.js';
 import { badge, button, empty, icon, pageHead } from '../ui/parts.js';
 import { jobFacts, noteOf } from './context.js';
-import { headlineOf, review } from './document.js';
+import { headlineOf, plainHeadline, review } from './document.js';
 import { staleNotice } from './live.js';
 import { approvals, approvedFor, decisionOf, isOver, refusalsOf, stateBadge } from './progress.js';
 import { rehearsalNotice } from './rehearsal.js';
@@ -164,7 +164,7 @@ function drawRow(row, me, seat = me) {
   const decision = decisionOf(view, me);
   const mark = { none: 'Not verified yet', verified: 'Verified', failed: 'Failed a check' }[check];
   const signed = check === 'verified' && row.signed;
-  const headline = (signed && row.headline) || view.name;
+  const headline = signed ? row.headline ?? plainHeadline(signed) : view.name;
   const [principal] = approvedFor(view, me);
   const own = seat !== me ? badge(`For ${seat}`, 'info')
     : principal ? badge(`You approved for ${principal}`, 'ok')

@@ -14,7 +14,9 @@ import { button, card, empty, errorNotice, facts, icon, notice, pageHead } from 
 import { commentsCard, jobCard, linksCard, noteCard, refusalNotice } from './context.js';
 import { batchCopies, copiesCard, csrCopy, oneCopy } from './copies.js';
 import { decisionCard } from './decision.js';
-import { batchList, decoded, downloadLink, folded, grantTerms, headlineOf, preview, review, reviewed, sentence, sizeOf, warningList } from './document.js';
+import {
+  batchList, decoded, downloadLink, folded, grantTerms, headlineOf, lossWarnings, plainHeadline, preview, review, reviewed, sentence, sizeOf, warningList,
+} from './document.js';
 import { staleNotice } from './live.js';
 import { approvals, isOver, refusalsOf, stateBadge } from './progress.js';
 
@@ -82,8 +84,8 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
     return null;
   });
   const headed = described ?? await review(session, opened, null).catch(() => null);
-  const headline = headed ? headlineOf(headed) : request.name;
-  const warnings = [...nameWarnings('the document’s name', request.name), ...(described?.warnings ?? [])];
+  const headline = headed ? headlineOf(headed) : plainHeadline(opened);
+  const warnings = [...(described ? [] : lossWarnings(opened)), ...nameWarnings('the document’s name', request.name), ...(described?.warnings ?? [])];
   const list = batch && content && batchList(batch, (entry, full) => review(session, opened, content, { entry, full }));
   const body = h('div', { class: 'stack' }, list?.element ?? (grant && grantTerms(grant)) ?? (content
     ? described && reviewed(described, content, () => review(session, opened, content, { full: true }))

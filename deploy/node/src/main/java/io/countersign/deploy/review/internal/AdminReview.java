@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.coordinator.internal.survival.AcceptedLoss;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -22,10 +23,13 @@ import java.util.Optional;
 /** Reviews the documents that change a ring: records, key revisions and owners' consents. */
 final class AdminReview {
 
+  /** So many of the longest names fit into a warning. */
+  private static final int KEYS_PER_WARNING = 10;
+
   private AdminReview() {}
 
   static Review of(Ring ring, SigningRequest request, byte[] bytes, Page page) {
-    page.leadWith(Headline.acceptedLoss(request));
+    acceptedLoss(ring, request, page);
     try {
       if (request.key().equals(RingRecord.SWA)) {
         return record(ring, request, bytes, page);
@@ -40,6 +44,20 @@ final class AdminReview {
           "a change that does not apply to the ring as it is now; if it was made, see admin"
               + " history",
           List.of());
+    }
+  }
+
+  /** Leaves out names that are no keys, which could only crowd out the real ones. */
+  private static void acceptedLoss(Ring ring, SigningRequest request, Page page) {
+    List<String> keys =
+        AcceptedLoss.shown(request).stream()
+            .distinct()
+            .filter(key -> ring.key(key).isPresent())
+            .toList();
+    page.leadWith(Headline.acceptedLoss(keys));
+    for (int from = 0; from < keys.size(); from += KEYS_PER_WARNING) {
+      List<String> some = keys.subList(from, Math.min(keys.size(), from + KEYS_PER_WARNING));
+      page.warn("This request accepts losing %s for good.".formatted(KeyNames.of(some)));
     }
   }
 

@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -71,9 +72,23 @@ public record Headline(String kind, String sentence) {
   }
 
   /** Returns the first words for a change that was requested with {@code --lose-key}, or none. */
-  static String acceptedLoss(SigningRequest request) {
-    List<String> keys = AcceptedLoss.shown(request);
-    return keys.isEmpty() ? "" : "accept losing %s for good; ".formatted(KeyNames.of(keys));
+  private static String acceptedLoss(SigningRequest request) {
+    return acceptedLoss(AcceptedLoss.shown(request));
+  }
+
+  /** Names the admin key first, and so few others that the change itself still fits. */
+  static String acceptedLoss(List<String> keys) {
+    List<String> others = keys.stream().filter(key -> !key.equals(RingRecord.SWA)).toList();
+    List<String> parts = new ArrayList<>();
+    if (others.size() < keys.size()) {
+      parts.add(KeyNames.of(RingRecord.SWA));
+    }
+    if (!others.isEmpty()) {
+      parts.add((others.size() == 1 ? "key " : "keys ") + some(others, others.size()));
+    }
+    return parts.isEmpty()
+        ? ""
+        : "accept losing %s for good; ".formatted(String.join(" and ", parts));
   }
 
   /** Returns the headline of a request whose content has been reviewed. */

@@ -148,6 +148,24 @@ class CostsTest {
     }
   }
 
+  @Test
+  void inventedNamesCrowdNoAcceptedLossOut() {
+    byte[] bytes = TestPeople.draft(ring, change().revoke("cy")).octets();
+    SigningRequest request =
+        made.adminRequest(bytes, Instant.now())
+            .request()
+            .withLoseKeys(("x".repeat(32) + ",").repeat(12) + "main,swa");
+    Review review = Review.of(ring, request, Octets.of(bytes), false);
+
+    assertThat(Headline.of(request).sentence())
+        .startsWith("accept losing the admin key swa and keys ")
+        .contains("and 10 more for good; sign");
+    assertThat(Headline.of(request, review).sentence())
+        .startsWith("accept losing the admin key swa and key main for good; revoke cy");
+    assertThat(review.warnings())
+        .startsWith("This request accepts losing key main and the admin key swa for good.");
+  }
+
   private void needAllThree(boolean ownerConsent) {
     Map<String, Integer> quorums = Map.of("device-1", 3, "device-2", 3, "device-3", 3);
     var settings = new AccessPolicy.Key("main", quorums, false, false, false, ownerConsent);
