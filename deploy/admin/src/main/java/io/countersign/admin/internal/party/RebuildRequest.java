@@ -35,7 +35,9 @@ public record RebuildRequest(int v, String type, String ring, List<String> reque
 
   /** Returns true if these are the first bytes of such a file. */
   public static boolean begins(Octets start) {
-    return new String(start.toByteArray(), StandardCharsets.US_ASCII).contains(TYPE);
+    return new String(start.toByteArray(), StandardCharsets.US_ASCII)
+        .replaceAll("\\s", "")
+        .contains(TYPE);
   }
 
   /** Returns true if a file is meant to be such a request. A pipe is left unread. */

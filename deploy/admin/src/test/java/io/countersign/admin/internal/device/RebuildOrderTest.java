@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.admin.internal.party.Newcomer;
+import io.countersign.admin.internal.party.RebuildRequest;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.Enrolment;
@@ -42,6 +43,15 @@ class RebuildOrderTest {
             .put(node("desk", "fra:1").party())
             .put(node("porch", "fra:2").party())
             .put(node("vault", "ams:1").party()));
+  }
+
+  @Test
+  void aRequestIsRecognisedWhereverMailWrapsIt() throws IOException {
+    Path file =
+        Files.writeString(
+            homes.resolve("fra.rebuild"), "{\"v\":1,\"type\":\"countersign-\r\nrebuild\"");
+
+    assertThat(RebuildRequest.isIn(file)).isTrue();
   }
 
   @Test
