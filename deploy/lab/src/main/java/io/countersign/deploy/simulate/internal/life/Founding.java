@@ -23,6 +23,7 @@ import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
@@ -69,9 +70,12 @@ record Founding(
    * Returns the ring whose two keys have this threshold, of at most four devices.
    *
    * @param type that of the document key
+   * @param version that of its later records, and of record 0 if that can have it
    */
-  static Founding of(Threshold threshold, KeyType type) {
-    return MADE.computeIfAbsent(List.of(threshold, type), both -> found(threshold, type));
+  static Founding of(Threshold threshold, KeyType type, int version) {
+    int first = Feature.DIRECT_UPGRADE.in(version) ? version : Feature.POLICY.version();
+    return MADE.computeIfAbsent(
+        List.of(threshold, type, first), all -> found(threshold, type, first));
   }
 
   /** Returns the ring for one run. */
@@ -79,7 +83,7 @@ record Founding(
     return new FixtureRing(record, ring, dealt);
   }
 
-  private static Founding found(Threshold threshold, KeyType type) {
+  private static Founding found(Threshold threshold, KeyType type, int version) {
     Optional<LocalFrostKey> frost =
         type == KeyType.RSA
             ? Optional.empty()
@@ -136,7 +140,7 @@ record Founding(
             List.of());
     String record =
         PairedPrimes.signed(
-            admin, RingRecord.TYPE, new Configuration(first, policy).firstPayload());
+            admin, RingRecord.TYPE, new Configuration(first, policy).firstPayload(version));
     FixtureRing known = new FixtureRing(record, FixtureRing.pinned(record), dealt).with(frost);
     return new Founding(
         record,

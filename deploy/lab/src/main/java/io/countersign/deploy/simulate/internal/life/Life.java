@@ -126,7 +126,9 @@ public final class Life {
         List<Event> rare = Stream.of(Event.values()).filter(event -> event.weight == 0).toList();
         events.set(1 + random.nextInt(EVENTS - 1), rare.get(random.nextInt(rare.size())));
       }
-      return new Plan(shape, version, hostile, faulty, events);
+      // Not a draw, so that the seeds of known faults keep their lives.
+      boolean latest = seed % 9 >= 7;
+      return new Plan(shape, latest ? Versions.RECORDS : version, hostile, faulty, events);
     }
   }
 
@@ -176,7 +178,7 @@ public final class Life {
   private final Random random;
 
   private Life(long seed, Plan plan, KeyType type, @Nullable Consumer<String> reader) {
-    Founding founding = Founding.of(plan.shape(), type);
+    Founding founding = Founding.of(plan.shape(), type, plan.version());
     this.plan = plan;
     world = World.of(seed, founding.fixture(), Optional.of(caDatabase.path()), reader);
     cast = Cast.of(world, founding, plan.version());
