@@ -53,6 +53,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /**
  * The actor of a signing device. It feeds inputs to the {@link DeviceCore} and carries out each
@@ -227,23 +228,11 @@ public final class SigningDevice {
     }
     CopyMessage copying = DeviceProtocol.enclosed(asked.message(), CopyMessage.class).orElse(null);
     if (copying instanceof CopyMessage.KeepCopies keep) {
-      resharing
-          .thread()
-          .execute(
-              () ->
-                  front.tell(
-                      new DeviceFront.Answer(
-                          asked.from(), DeviceProtocol.enclose(copies.keep(keep)))));
+      answerFromCopies(asked.from(), () -> copies.keep(keep));
       return Behaviors.same();
     }
     if (copying instanceof CopyMessage.AskCopies ask) {
-      resharing
-          .thread()
-          .execute(
-              () ->
-                  front.tell(
-                      new DeviceFront.Answer(
-                          asked.from(), DeviceProtocol.enclose(copies.read(ask)))));
+      answerFromCopies(asked.from(), () -> copies.read(ask));
       return Behaviors.same();
     }
     if (asked.message() instanceof DeviceProtocol.AskSources) {
@@ -269,6 +258,12 @@ public final class SigningDevice {
     return step(
         new Input.Received(
             asked.from(), asked.message(), asked.now(), setup.gate().refusal(setup.name())));
+  }
+
+  private void answerFromCopies(String to, Supplier<CopyMessage> work) {
+    resharing
+        .thread()
+        .execute(() -> front.tell(new DeviceFront.Answer(to, DeviceProtocol.enclose(work.get()))));
   }
 
   /** Reads a record that this device has applied. It blocks, and may run on any thread. */
