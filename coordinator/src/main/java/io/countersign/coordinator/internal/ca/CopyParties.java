@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 
-/** What a {@link CopyExchange} works with. */
+/** The collaborators of a {@link CopyExchange}. */
 interface CopyParties {
   CompletionStage<CopiesKept> call(String device, LongFunction<CopyMessage> message);
 

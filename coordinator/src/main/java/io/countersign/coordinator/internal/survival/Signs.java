@@ -33,7 +33,7 @@ public record Signs(Map<String, Report> devices, LocksView locks, Function<Strin
 
   private static final String LOST = "lost";
 
-  /** What is known of one share or card. */
+  /** The known state of one share or card. */
   public enum Sign {
     GONE,
     UNKNOWN,

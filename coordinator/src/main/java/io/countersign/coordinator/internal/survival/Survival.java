@@ -35,7 +35,7 @@ public final class Survival {
   private final Seats after;
 
   /**
-   * True if the shares are yet to be dealt. Their receivers prove them then, and lock them anew.
+   * True if the shares are yet to be dealt. Their receivers prove them then, and make new locks.
    */
   private final boolean dealt;
 

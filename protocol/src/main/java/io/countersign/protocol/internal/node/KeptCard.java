@@ -4,8 +4,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What an approvers' node has of a person's key that it holds or serves. It is reported in place of
- * a machine's policy, so that coordinators of every release can read the report.
+ * The state of a person's key that an approvers' node holds or serves. It is reported in place of a
+ * machine's policy, so that coordinators of every release can read the report.
  */
 public enum KeptCard {
   /** Destroyed, erased, or not among the node's files. */

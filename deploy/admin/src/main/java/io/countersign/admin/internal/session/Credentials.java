@@ -8,7 +8,7 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 
 /**
- * What a {@link Session} acts with: a requester's keys or an administrator's card, and their
+ * The identity of a {@link Session}: a requester's keys or an administrator's card, and their
  * records.
  */
 public sealed interface Credentials extends AutoCloseable

@@ -45,7 +45,7 @@ public final class HostRebuild {
   private final RingFolder folder;
 
   /**
-   * What remains for the caller, who may be root.
+   * The work left to the caller, who may be root.
    *
    * @param request the text of the request for the administrator; empty after the record
    * @param start the nodes that must run

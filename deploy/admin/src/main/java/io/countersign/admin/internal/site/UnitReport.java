@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What systemd says of this host's nodes and servers.
+ * The state of this host's nodes and servers, according to systemd.
  *
  * @param text the output of {@code systemctl show}, with a line {@code Cause} from the journal for
  *     each unit that has failed; empty if systemd did not answer

@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 
 /** One command of root's, run as the owner of the nodes, with the files that it names. */
 public final class UnprivilegedRun implements Closeable {
-  /** What a command does with a path. */
+  /** A command's use of a path. */
   public enum Use {
     READ,
     /** Copied only to memory. */

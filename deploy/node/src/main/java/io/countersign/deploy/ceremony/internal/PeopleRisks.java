@@ -6,9 +6,7 @@ import io.countersign.protocol.evidence.Role;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * What the loss of a person's or a requester's machine would mean for a ring of {@code ring init}.
- */
+/** The effects of losing a person's or a requester's machine, in a ring of {@code ring init}. */
 public final class PeopleRisks {
   private static final int QUORUM = 2;
 

@@ -10,7 +10,9 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Who decides where a path leads. Root opens it for the service user only if the caller does. */
+/**
+ * Control of a path's target. Root opens it for the service user only if the caller controls it.
+ */
 public enum PathControl {
   /** It exists, and the user can replace no part of it. */
   CALLER,
