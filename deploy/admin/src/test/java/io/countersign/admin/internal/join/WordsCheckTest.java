@@ -41,6 +41,7 @@ class WordsCheckTest {
   @Test
   void givenWordsMustMatchInOrderWhateverThePromptSays() throws IOException {
     check(false, "a-b", "c-d");
+    check(false, " A b", "c, d");
     assertThatThrownBy(() -> check(true, "c-d", "a-b"))
         .isInstanceOfSatisfying(
             AdminException.class, e -> assertThat(e.reason()).isEqualTo(Reason.INTEGRITY));
