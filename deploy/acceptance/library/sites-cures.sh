@@ -29,8 +29,8 @@ type_step() {
   local command=$2 word file status=0
   command=${command//CARD/$1.card} command=${command//CONNECTION/team.connection}
   [[ $command != *WORDS* ]] || command=${command//WORDS/\"$(cat "$work/words")\"}
-  for word in $command; do
-    [ ! -f "$work/carried/$word" ] || on "user@$1" "cat >$word" <"$work/carried/$word"
+  for file in "$work"/carried/*; do
+    [ ! -f "$file" ] || [[ $command != *"${file##*/}"* && $file != *.unlock ]] || on "user@$1" "cat >${file##*/}" <"$file"
   done
   say "  [$1] $command"
   echo "$command" >>"$work/steps"
@@ -65,7 +65,8 @@ type_cure() {
 cure_the_rest() {
   local found since=$SECONDS cures=0
   while found=$(ring_findings) && { [ -n "$found" ] || found=$(host_findings "$1"); } && [ -n "$found" ]; do
-    if [ $((SECONDS - since)) -lt 120 ] && jq -es 'any(.state == "unknown" or (.cause | test("down|unheard|disarm|no-answer|differs|reshar|outside|starting")))' <<<"$found" >/dev/null; then
+    if [ $((SECONDS - since)) -lt 120 ] && jq -es 'any(.state == "unknown" or .cure[0].condition == "this lasts" or
+      (.cause | test("down|unheard|disarm|no-answer|differs|reshar|outside|starting")))' <<<"$found" >/dev/null; then
       sleep 2
     else
       [ $((cures += 1)) -le 6 ] || fail "the cures do not end: $found"

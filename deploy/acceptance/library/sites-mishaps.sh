@@ -64,7 +64,7 @@ cell() {
   use_every_key "$1-$3-$SECONDS"
 }
 
-# The cells do not depend on each other: after one that fails, all hosts are put back.
+# After a cell that fails, all hosts are put back, so that the other parties' cells still count.
 for_all_hosts() {
   local host pids=()
   for host in fra ams par ada ben cy dee eve; do
@@ -77,7 +77,7 @@ state_files='var/lib/countersign home/user etc/systemd/system'
 stop_nodes() { on "$1" "systemctl stop 'countersign*'; systemctl reset-failed"; }
 start_nodes() { on "$1" 'systemctl daemon-reload && systemctl start multi-user.target'; }
 save_host() { on "$1" "tar -C / -c --exclude '*.deb' --warning no-file-ignored $state_files" >"$work/$1.tar"; }
-put_back_host() { on "$1" "cd / && rm -rf $state_files && tar -x" <"$work/$1.tar"; }
+put_back_host() { on "$1" "cd / && rm -rf root/old $state_files && tar -x" <"$work/$1.tar"; }
 # while_stopped save_host|put_back_host
 while_stopped() {
   for_all_hosts stop_nodes
