@@ -19,6 +19,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.DriverPropertyInfo;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -31,7 +32,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
-import org.postgresql.Driver;
 
 /** Looks at one server of the database's URL. It needs no right beyond connecting. */
 final class DatabaseProbe {
@@ -72,8 +72,14 @@ final class DatabaseProbe {
     Properties login = new Properties();
     login.putAll(
         Map.of("user", user, "password", password, "socketFactory", TimedSockets.class.getName()));
-    Properties all = Driver.parseURL(url, login);
-    if (all == null) {
+    Properties all = new Properties();
+    try {
+      for (DriverPropertyInfo one : DriverManager.getDriver(url).getPropertyInfo(url, login)) {
+        if (one.value != null) {
+          all.put(one.name, one.value);
+        }
+      }
+    } catch (SQLException notPostgres) {
       return List.of();
     }
     String[] hosts = all.getProperty("PGHOST", "").split(",", -1);
