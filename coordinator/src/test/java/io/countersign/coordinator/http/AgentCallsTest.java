@@ -1,12 +1,12 @@
 package io.countersign.coordinator.http;
 
-import io.countersign.coordinator.internal.survival.CardUses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.headers.RawHeader;
 import io.countersign.coordinator.Rings;
+import io.countersign.coordinator.internal.survival.CardUses;
 import io.countersign.protocol.evidence.AgentCall;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
@@ -28,7 +28,8 @@ class AgentCallsTest {
   private final Ring ring = RING.freshRing();
   private long nanos;
   private long drawn;
-  private final AgentCalls calls = new AgentCalls(setup(Clock.systemUTC()), () -> nanos, new CardUses());
+  private final AgentCalls calls =
+      new AgentCalls(setup(Clock.systemUTC()), () -> nanos, new CardUses());
 
   /** The fields of a good call, to be changed one at a time. */
   private final class Draft {

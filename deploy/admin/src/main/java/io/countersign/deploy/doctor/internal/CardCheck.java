@@ -47,7 +47,9 @@ public record CardCheck(Proposer holder, String card, String approver) {
       result = Diagnoses.of("coordinator", Diagnosis.Verdict.AWAY, Causes.of(e));
     }
     return new Examination(
-        Diagnoses.group("ring " + holder.connection().ring(), List.of(result)), findings, List.of());
+        Diagnoses.group("ring " + holder.connection().ring(), List.of(result)),
+        findings,
+        List.of());
   }
 
   private Optional<Finding> finding() throws InterruptedException {

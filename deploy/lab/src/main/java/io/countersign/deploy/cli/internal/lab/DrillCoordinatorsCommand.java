@@ -73,7 +73,8 @@ final class DrillCoordinatorsCommand implements Callable<Integer> {
       }
       Console.say("seed " + seed);
       CoordinatorLosses found =
-          new CoordinatorDrill(ring, session.requester().config(), session.requester().keys(), Console::say)
+          new CoordinatorDrill(
+                  ring, session.requester().config(), session.requester().keys(), Console::say)
               .run(kills, clients, session.key("main"), seed);
       if (options.json()) {
         Console.json(found);

@@ -68,7 +68,8 @@ final class DrillLoadCommand implements Callable<Integer> {
     try (Session session = Session.open(ring)) {
       String serving = session.api().status().coordinator();
       LoadReport found =
-          new LoadDrill(ring, session.requester().config(), session.requester().keys(), Console::say)
+          new LoadDrill(
+                  ring, session.requester().config(), session.requester().keys(), Console::say)
               .run(requests, clients, session.key("main"), serving, wait);
       if (options.json()) {
         Console.json(found);
