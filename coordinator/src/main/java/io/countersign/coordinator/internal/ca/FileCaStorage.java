@@ -93,7 +93,13 @@ final class FileCaStorage implements CaStorage {
   public synchronized String generation(String folder) throws IOException {
     String modified = modified(folder);
     OwnWrite last = lastWrites.get(folder);
-    return last != null && last.modified().equals(modified) ? last.generation() : modified;
+    if (last == null) {
+      return modified;
+    }
+    // A folder that is removed or put back has a time that it had before this object's writes.
+    return last.modified().equals(modified)
+        ? last.generation()
+        : modified + " after " + last.modified();
   }
 
   private String modified(String folder) throws IOException {

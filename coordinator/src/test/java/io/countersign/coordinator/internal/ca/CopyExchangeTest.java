@@ -20,6 +20,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -105,6 +106,17 @@ class CopyExchangeTest implements CopyParties {
     files.put(
         ALL.get(0),
         new StringBuilder(Stream.of(lines).map(CopyLine::text).collect(Collectors.joining())));
+  }
+
+  @Test
+  void aFolderThatWasMadeAndLostWhileTheCoordinatorRanComesBack() throws IOException {
+    sign(TestCrls.root(KEY.publicKey()));
+    issue(7, 2040);
+    List<Octets> before = listed();
+    Files.move(folder.resolve("first/ca"), folder.resolve("gone"));
+    assertThat(standing()).isEqualTo(CopyStanding.NONE);
+    assertThat(listed()).isEqualTo(before);
+    assertThat(database.chain(KEY)).isPresent();
   }
 
   @Test
