@@ -26,7 +26,7 @@ public final class UnitCalls implements Closeable {
   private static final String DONE = "done";
   private static final int MAX_BYTES = 4096;
 
-  /** What is asked of root. */
+  /** An action on a unit that needs root. */
   public enum Verb {
     START,
     RESTART,
