@@ -9,6 +9,8 @@ import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.oidc.JobCredential;
 import io.countersign.protocol.internal.record.Safeguards;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -45,7 +47,22 @@ public record RingUpgrade(Optional<String> operator, boolean bindsKeys) {
     updater.requireVersion(Versions.RECORDS, REASON);
     Ring before = updater.ring().snapshot();
     updater.summarizeBy(diff -> diff.withVersion(before.formatVersion(), Versions.RECORDS));
-    return updater.apply(RingChange::of, "the ring has all the protections of a new one");
+    return updater.apply(RingChange::of, outcome(before));
+  }
+
+  /** Says what the ring has after the upgrade, when {@code status} no longer advises one. */
+  static String outcome(Ring ring) {
+    List<String> lacks = new ArrayList<>();
+    if (Safeguards.likelyOperator(ring).isPresent()) {
+      lacks.add(
+          "whoever uses operator counts for their own request (run this again with --operator PERSON)");
+    }
+    if (!Safeguards.unbound(ring).isEmpty()) {
+      lacks.add("a stolen GitHub token can ask (run this again with --oidc-bind-key)");
+    }
+    return lacks.isEmpty()
+        ? "the ring has all the protections of a new one"
+        : "the ring is upgraded, but " + String.join(", and ", lacks);
   }
 
   RingChange settings(Ring ring) {

@@ -60,6 +60,9 @@ class RingUpgradeTest {
     assertThat(Safeguards.unbound(ring)).containsExactly(jobs);
     assertThat(Safeguards.likelyOperator(ring)).contains("ada");
     assertThat(new RingUpgrade(Optional.empty(), false).settings(ring).changesNothing()).isTrue();
+    assertThat(RingUpgrade.outcome(ring))
+        .contains("--operator PERSON", "--oidc-bind-key")
+        .doesNotContain("all the protections");
     RingUpgrade upgrade = new RingUpgrade(Optional.of("bo"), true);
 
     people.take(ring, upgrade.settings(ring));
@@ -68,6 +71,7 @@ class RingUpgradeTest {
     assertThat(ring.policy().requester("operator").orElseThrow().person()).isEqualTo("bo");
     assertThat(Safeguards.likelyOperator(ring)).isEmpty();
     assertThat(upgrade.settings(ring).changesNothing()).isTrue();
+    assertThat(RingUpgrade.outcome(ring)).contains("all the protections");
     assertThatThrownBy(() -> new RingUpgrade(Optional.of("zed"), false).settings(ring))
         .hasMessageContaining("member list");
   }
