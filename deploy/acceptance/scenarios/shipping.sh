@@ -1,0 +1,23 @@
+# shellcheck shell=bash disable=SC2034,SC2154
+# A local ring signs what projects ship, and stock verifiers judge the results. Each step needs only the step 'ring'.
+#
+# Machines approve for the keys main, built, tsa and ed, which is Ed25519. Two people approve for release, and their cards lock it.
+steps=(
+  ring
+)
+people=$work/people
+approvers='pia ravi'
+
+# ci_job ARGUMENT...: runs a command as a job of the requester pipeline, with an empty home and a new token. $RUN names its run.
+ci_job() (
+  unset COUNTERSIGN_RING
+  curl -sSf -H 'Authorization: Bearer mock' "$issuer/token?pipeline=${RUN:-1}&audience=countersign:$(fingerprint)" | jq -r .value >"$work/job.token"
+  COUNTERSIGN_HOME=$work/runner-$(next runner) cs "$@" --connection "$people/ring.connection" --oidc-token-file "$work/job.token"
+)
+# Prints the id of the request that the last command left open.
+asked() { grep -oE '\b[0-9a-f]{64}\b' said | tail -n 1; }
+# change_byte FILE OFFSET: a negative offset counts from the end.
+change_byte() {
+  local at=$(($2 < 0 ? $(stat -c %s "$1") + $2 : $2))
+  dd if="$1" bs=1 skip=$at count=1 status=none | LC_ALL=C tr '\000-\377' '\001-\377\000' | dd of="$1" bs=1 seek=$at conv=notrunc status=none
+}
