@@ -58,6 +58,7 @@ nav:
       - Sign:
           - sign/signing.md
           - sign/signature-formats.md
+          - sign/existing-tools.md
           - sign/ca.md
           - sign/acme.md
           - sign/ed25519.md
