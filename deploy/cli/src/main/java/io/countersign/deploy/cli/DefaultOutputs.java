@@ -34,7 +34,7 @@ final class DefaultOutputs {
           entry("ca ocsp", "\\p{XDigit}+\\.der"),
           entry(
               "sign|download|combine",
-              ".+\\.(sig|asc|p7s|jws|minisig|sigstore\\.json|tsr|evidence)|.+-signed\\.[jwe]ar"),
+              ".+\\.(sig|asc|p7s|jws|minisig|(sigstore|dsse)\\.json|tsr|evidence)|.+-signed\\.([jwe]ar|rpm|(?i:exe|dll|sys|msi|efi))"),
           entry("^release|fetch", ".+\\.bundle"),
           entry("publish", Delivery.FILE.pattern()),
           entry("release latest", ".+\\.latest"),

@@ -9,20 +9,34 @@ import java.util.Optional;
  * The first half of making a signed file.
  *
  * @param state what the second half needs besides the signature; it is stored in a public file
+ * @param parameters the format's, until they are put into the subject of the bytes
  */
-public record Prepared(ToBeSigned toBeSigned, Map<String, String> state) {
+public record Prepared(
+    ToBeSigned toBeSigned, Map<String, String> state, Map<String, String> parameters) {
   /** A text in the state that the key signs next, appended to its first signature. */
   public static final String COMMENT = "trusted-comment";
+
+  /** The parameters in the subject of that second request. */
+  public static final Map<String, String> COMMENT_PART = Map.of("part", "comment");
 
   /** The key in the state of a sentence that the requester should read. */
   public static final String NOTICE = "notice";
 
   public Prepared {
     state = Map.copyOf(state);
+    parameters = Map.copyOf(parameters);
+  }
+
+  public Prepared(ToBeSigned toBeSigned, Map<String, String> state) {
+    this(toBeSigned, state, Map.of());
   }
 
   public Prepared(ToBeSigned toBeSigned) {
     this(toBeSigned, Map.of());
+  }
+
+  public Prepared withState(Map<String, String> other) {
+    return new Prepared(toBeSigned, other, parameters);
   }
 
   /**

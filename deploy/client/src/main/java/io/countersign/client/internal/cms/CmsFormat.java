@@ -4,8 +4,10 @@ import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FromDigest;
+import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -15,6 +17,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.PublicKey;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
@@ -61,31 +64,57 @@ public final class CmsFormat implements FromDigest, WithEvidence {
   }
 
   @Override
-  public Prepared prepare(Path input, FormatOptions options) throws IOException {
-    Input signed =
-        signingInput(DocumentDigests.hash(options.algorithm().hashAlgorithm(), input), options);
-    return new Prepared(
+  public Derived derive(Path file, Terms terms) throws IOException {
+    Octets digest = DocumentDigests.hash(terms.algorithm().hashAlgorithm(), file);
+    return new Derived(
         ToBeSigned.of(
-            String.valueOf(input.getFileName()),
-            signed.purpose(),
-            options.algorithm(),
-            signed.bytes().toByteArray()));
+            String.valueOf(file.getFileName()),
+            "cms",
+            terms.algorithm(),
+            attributes(digest, terms)),
+        stated(terms.time(), certificate(terms)));
+  }
+
+  @Override
+  public Prepared prepare(Path input, FormatOptions options) throws IOException {
+    return derive(input, terms(options)).prepared(options.key().purposeFor("cms"));
   }
 
   @Override
   public Input signingInput(Octets digest, FormatOptions options) throws IOException {
-    SignedDataWriter.check("a CMS signature", options);
-    SignatureAlgorithm algorithm = options.algorithm();
+    Terms terms = terms(options);
+    return new Input(
+        "",
+        options.key().purposeFor("cms"),
+        /* afterDocument= */ false,
+        Octets.of(attributes(digest, terms)),
+        terms.parameters());
+  }
 
+  private static Terms terms(FormatOptions options) throws IOException {
+    SignedDataWriter.check("a CMS signature", options);
     Octets certificate = Octets.of(SignedDataWriter.structure(options.chain().get(0)).getEncoded());
+    return options.terms(stated(options.time(), certificate.sha256()));
+  }
+
+  private static Map<String, String> stated(Instant time, Octets certificateHash) {
+    return Map.of(Terms.TIME, time.toString(), FormatOptions.CERTIFICATE, certificateHash.hex());
+  }
+
+  private static Octets certificate(Terms terms) {
+    return Octets.ofHex(terms.require(FormatOptions.CERTIFICATE, "[0-9a-f]{64}"));
+  }
+
+  private static byte[] attributes(Octets digest, Terms terms) throws IOException {
+    SignatureAlgorithm algorithm = terms.algorithm();
     ASN1EncodableVector all = new ASN1EncodableVector();
     all.add(attribute(CMSAttributes.contentType, CMSObjectIdentifiers.data));
-    all.add(attribute(CMSAttributes.signingTime, new Time(Date.from(options.time()))));
+    all.add(attribute(CMSAttributes.signingTime, new Time(Date.from(terms.time()))));
     all.add(attribute(CMSAttributes.messageDigest, new DEROctetString(digest.toByteArray())));
     all.add(
         attribute(
             PKCSObjectIdentifiers.id_aa_signingCertificateV2,
-            new SigningCertificateV2(new ESSCertIDv2(certificate.sha256().toByteArray()))));
+            new SigningCertificateV2(new ESSCertIDv2(certificate(terms).toByteArray()))));
     all.add(
         attribute(
             CMSAttributes.cmsAlgorithmProtect,
@@ -93,11 +122,7 @@ public final class CmsFormat implements FromDigest, WithEvidence {
                 SignedDataWriter.hash(algorithm.hashAlgorithm()),
                 CMSAlgorithmProtection.SIGNATURE,
                 SignedDataWriter.scheme(algorithm))));
-    return new Input(
-        "",
-        options.key().purposeFor("cms"),
-        /* afterDocument= */ false,
-        Octets.of(new DERSet(all).getEncoded(ASN1Encoding.DER)));
+    return new DERSet(all).getEncoded(ASN1Encoding.DER);
   }
 
   private static Attribute attribute(ASN1ObjectIdentifier type, ASN1Encodable value) {

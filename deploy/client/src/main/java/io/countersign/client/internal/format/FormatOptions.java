@@ -44,6 +44,11 @@ public record FormatOptions(
     return Optional.ofNullable(parameters.get(name));
   }
 
+  /** Returns the signer's terms, with these parameters of the subject. */
+  public Terms terms(Map<String, String> stated) {
+    return new Terms(key.publicKey(), algorithm, stated, Optional.empty());
+  }
+
   /** Returns a copy with another signing time. */
   public FormatOptions at(Instant other) {
     return new FormatOptions(key, algorithm, chain, other, parameters);

@@ -4,8 +4,10 @@ import io.countersign.client.FormatException;
 import io.countersign.client.internal.Prepared;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.List;
@@ -32,7 +34,33 @@ public interface SignatureFormat {
   /** Returns the names of the options that it takes; {@code certificate} stands for the chain. */
   Set<String> parameters();
 
-  /** Checks the input and the options, and returns the bytes to be signed. */
+  /**
+   * Returns true if the result is a signed copy of the input, all of which {@link #verify} checks.
+   */
+  default boolean embeds() {
+    return false;
+  }
+
+  /** Returns the usual name of such a copy. */
+  static String signedCopy(String input) {
+    return input.replaceFirst("(\\.[A-Za-z]+)?$", "-signed$1");
+  }
+
+  /** Returns false if different files can give the same signed bytes, as a signed copy does. */
+  default boolean coversEveryByte() {
+    return !embeds();
+  }
+
+  /**
+   * The function from a file to the signed bytes, for the signer and for everyone who compares a
+   * copy. It uses no clock and no network.
+   *
+   * @throws FormatException if the file is damaged, or not of this format
+   * @throws Terms.Unusable if the terms are not this format's
+   */
+  Derived derive(Path file, Terms terms) throws IOException;
+
+  /** Checks the input and the options, and returns what {@link #derive} makes of them. */
   Prepared prepare(Path input, FormatOptions options) throws IOException;
 
   /**
@@ -46,6 +74,15 @@ public interface SignatureFormat {
   void attach(
       Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
       throws IOException;
+
+  /** As the other overload, into an empty file that is not published yet. */
+  default void attach(
+      Path input, FormatOptions options, Prepared prepared, Octets signature, Path staged)
+      throws IOException {
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(staged))) {
+      attach(input, options, prepared, signature, out);
+    }
+  }
 
   /** Returns true if a file that begins with these bytes (at most 64 KiB) is in this format. */
   boolean recognises(byte[] head);
@@ -68,7 +105,10 @@ public interface SignatureFormat {
    */
   Optional<List<String>> describe(byte[] signingInput);
 
-  /** Returns true if a signing input that {@link #describe} accepts was made for the document. */
+  /**
+   * Returns true if a signing input that {@link #describe} accepts was made for the document. Both
+   * overloads are for requests without a subject.
+   */
   boolean isFor(byte[] signingInput, Path document) throws IOException;
 
   /**

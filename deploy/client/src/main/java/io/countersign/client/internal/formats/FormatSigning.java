@@ -9,10 +9,7 @@ import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.thresholdrsa.Octets;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -139,9 +136,7 @@ public final class FormatSigning {
    * @throws FormatException of kind {@code CHANGED} if it does not verify
    */
   public void attach(Prepared prepared, Octets signature, Path staged) throws IOException {
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(staged))) {
-      format.attach(input, options.at(time(prepared)), prepared, signature, out);
-    }
+    format.attach(input, options.at(time(prepared)), prepared, signature, staged);
     try {
       verify(staged);
     } catch (FormatException e) {

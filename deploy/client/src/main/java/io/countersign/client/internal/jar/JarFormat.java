@@ -8,8 +8,10 @@ import io.countersign.client.internal.StagedFile;
 import io.countersign.client.internal.cms.SignedDataReader;
 import io.countersign.client.internal.cms.SignedDataWriter;
 import io.countersign.client.internal.cms.TrialSigner;
+import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.text.Causes;
@@ -57,12 +59,25 @@ public final class JarFormat implements SignatureFormat, WithEvidence {
 
   @Override
   public String output(String input) {
-    return input.replaceFirst("(\\.[A-Za-z]+)?$", "-signed$1");
+    return SignatureFormat.signedCopy(input);
+  }
+
+  @Override
+  public boolean embeds() {
+    return true;
   }
 
   @Override
   public Set<String> parameters() {
     return Set.of(FormatOptions.CERTIFICATE, FormatOptions.TIMESTAMP_URL, ADD);
+  }
+
+  @Override
+  public Derived derive(Path file, Terms terms) throws IOException {
+    try (Archive archive = Archive.open(file, false)) {
+      JarManifest manifest = new JarManifest(archive, terms.algorithm().hashAlgorithm());
+      return new Derived(toBeSigned(file, terms.algorithm(), manifest), Map.of());
+    }
   }
 
   @Override

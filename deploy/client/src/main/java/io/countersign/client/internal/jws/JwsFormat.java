@@ -17,9 +17,11 @@ import com.nimbusds.jose.util.Base64URL;
 import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FormatText;
 import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.ContentKind;
@@ -42,6 +44,7 @@ import java.security.interfaces.RSAPublicKey;
 import java.text.ParseException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +55,7 @@ import java.util.regex.Pattern;
 /** A compact JWS that holds the document as its payload. Devices and approvers see all of it. */
 public final class JwsFormat implements SignatureFormat, WithEvidence {
   private static final String TYP = "typ";
+  private static final String CERTIFICATES = "certificates";
   private static final int MAX_FILE = 4 * 1024 * 1024;
   private static final Pattern START = Pattern.compile("e[wy][\\w\\s-]{10,}+\\.");
   private static final Pattern SIGNING_INPUT = Pattern.compile("[\\w-]++\\.([\\w-]*+)");
@@ -73,8 +77,45 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
   }
 
   @Override
+  public boolean coversEveryByte() {
+    return false;
+  }
+
+  @Override
   public Prepared prepare(Path input, FormatOptions options) throws IOException {
     options.requireCurrentCertificate();
+    List<Base64> chain = new ArrayList<>();
+    for (X509Certificate certificate : options.chain()) {
+      try {
+        chain.add(Base64.encode(certificate.getEncoded()));
+      } catch (CertificateEncodingException e) {
+        throw new FormatException("a certificate cannot be encoded: " + e.getMessage());
+      }
+    }
+    return derive(input, options.terms(options.parameters()), chain)
+        .prepared(options.key().purposeFor("jws"));
+  }
+
+  /** A subject has no room for certificates, so they come from the enclosed header. */
+  private static List<Base64> enclosedChain(Terms terms) {
+    String text =
+        new String(
+            terms.enclosed().orElse(Octets.EMPTY).toByteArray(), StandardCharsets.ISO_8859_1);
+    try {
+      return List.copyOf(
+          JWSHeader.parse(new Base64URL(text.split("\\.", 2)[0])).getX509CertChain());
+    } catch (ParseException | RuntimeException | StackOverflowError e) {
+      throw new Terms.Unusable("the request does not enclose the certificates of the JWS");
+    }
+  }
+
+  @Override
+  public Derived derive(Path file, Terms terms) throws IOException {
+    return derive(
+        file, terms, terms.parameter(CERTIFICATES).isPresent() ? enclosedChain(terms) : List.of());
+  }
+
+  private static Derived derive(Path input, Terms terms, List<Base64> chain) throws IOException {
     if (Files.size(input) > Wire.MAX_CONTENT) {
       throw tooLarge();
     }
@@ -82,20 +123,26 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
     if (payload.length == 0) {
       throw new FormatException("the file is empty, and a JWS without a payload means detached");
     }
-    if (options.parameter(TYP).filter(JwsFormat::isJwt).isPresent()) {
+    if (terms.parameter(TYP).filter(JwsFormat::isJwt).isPresent()) {
       Claims.check(TextFile.toUtf8(payload));
       payload = trimmed(payload);
     }
-    String text = header(options).toBase64URL() + "." + Base64URL.encode(payload);
+    String text = header(terms, chain).toBase64URL() + "." + Base64URL.encode(payload);
     if (text.length() > Wire.MAX_CONTENT) {
       throw tooLarge();
     }
-    return new Prepared(
+    Map<String, String> used = new HashMap<>();
+    terms.parameter(TYP).ifPresent(type -> used.put(TYP, type));
+    if (!chain.isEmpty()) {
+      used.put(CERTIFICATES, String.valueOf(chain.size()));
+    }
+    return new Derived(
         ToBeSigned.of(
             String.valueOf(input.getFileName()),
-            options.key().purposeFor("jws"),
-            options.algorithm(),
-            text.getBytes(StandardCharsets.US_ASCII)));
+            "jws",
+            terms.algorithm(),
+            text.getBytes(StandardCharsets.US_ASCII)),
+        used);
   }
 
   private static FormatException tooLarge() {
@@ -117,20 +164,11 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
     }
   }
 
-  private static JWSHeader header(FormatOptions options) {
-    SignatureAlgorithm algorithm = options.algorithm();
-    String alg = KeyType.joseName(algorithm);
+  private static JWSHeader header(Terms terms, List<Base64> chain) {
+    String alg = KeyType.joseName(terms.algorithm());
     JWSHeader.Builder header =
-        new JWSHeader.Builder(JWSAlgorithm.parse(alg)).keyID(thumbprint(options.key().publicKey()));
-    options.parameter(TYP).ifPresent(type -> header.type(type(type)));
-    List<Base64> chain = new ArrayList<>();
-    for (X509Certificate certificate : options.chain()) {
-      try {
-        chain.add(Base64.encode(certificate.getEncoded()));
-      } catch (CertificateEncodingException e) {
-        throw new FormatException("a certificate cannot be encoded: " + e.getMessage());
-      }
-    }
+        new JWSHeader.Builder(JWSAlgorithm.parse(alg)).keyID(thumbprint(terms.key()));
+    terms.parameter(TYP).ifPresent(type -> header.type(type(type)));
     JWSHeader built = header.x509CertChain(chain.isEmpty() ? null : chain).build();
     if (built.toString().length() > Header.MAX_HEADER_STRING_LENGTH) {
       throw new FormatException(

@@ -4,10 +4,12 @@ import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.Terms;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -87,6 +89,27 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
     return Set.of(Prepared.COMMENT);
   }
 
+  /** The second request's bytes cannot be made without the key, so they are verified instead. */
+  @Override
+  public Derived derive(Path file, Terms terms) throws IOException {
+    if (terms.algorithm() != SignatureAlgorithm.ED25519) {
+      throw new Terms.Unusable("minisign does not allow the request's algorithm");
+    }
+    if (!terms.parameters().equals(Prepared.COMMENT_PART)) {
+      return new Derived(message(file), Map.of());
+    }
+    byte[] enclosed =
+        terms
+            .enclosed()
+            .orElseThrow(() -> new Terms.Unusable("the request does not enclose the comment"))
+            .toByteArray();
+    if (!isCommentFor(enclosed, terms.key(), file)) {
+      throw new FormatException("the comment does not follow a signature of " + file);
+    }
+    return new Derived(
+        ToBeSigned.of(NAME, Purposes.DOCUMENT, terms.algorithm(), enclosed), Prepared.COMMENT_PART);
+  }
+
   @Override
   public Prepared prepare(Path input, FormatOptions options) throws IOException {
     byte[] unused = raw(options.key().publicKey());
@@ -103,7 +126,9 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
       throw new FormatException(
           "--trusted-comment takes one line of 1 to 900 bytes, without invisible characters other than tabs");
     }
-    return new Prepared(message(input), Map.of(Prepared.COMMENT, own.orElse(comment)));
+    return derive(input, options.terms(Map.of()))
+        .prepared()
+        .withState(Map.of(Prepared.COMMENT, own.orElse(comment)));
   }
 
   private static boolean isLine(String text) {

@@ -51,6 +51,11 @@ public final class ClearSignedFormat extends DocumentSignature {
   }
 
   @Override
+  public boolean coversEveryByte() {
+    return false;
+  }
+
+  @Override
   InputStream data(Path document) throws IOException {
     return new ClearText(Files.newInputStream(document)).canonical();
   }

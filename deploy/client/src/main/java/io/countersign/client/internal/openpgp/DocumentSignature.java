@@ -4,14 +4,17 @@ import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.Terms;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.ByteArrayInputStream;
 import java.io.FilterOutputStream;
 import java.io.IOException;
@@ -30,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,10 +42,12 @@ import org.bouncycastle.openpgp.PGPSignature;
 
 /**
  * The signing input of both OpenPGP formats: the document's data and then a {@link Trailer}. A
- * large one is not enclosed, so the request's name carries what an approver needs to rebuild the
- * trailer.
+ * large one is not enclosed, so the subject carries what an approver needs to rebuild the trailer.
+ * The request's name does too, for rings without subjects.
  */
 abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
+  private static final String FINGERPRINT = "fingerprint";
+
   private final int type;
   private final String title;
   private final Pattern named;
@@ -126,8 +132,30 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
   }
 
   @Override
+  public Derived derive(Path file, Terms terms) throws IOException {
+    Trailer trailer =
+        stated(terms.algorithm(), terms.time(), terms.require(FINGERPRINT, "[0-9A-F]{40}"));
+    return new Derived(toBeSigned(file, trailer), parameters(trailer));
+  }
+
+  private Trailer stated(SignatureAlgorithm algorithm, Instant time, String fingerprint) {
+    Trailer trailer =
+        new Trailer(type, algorithm, time, Octets.of(HexFormat.of().parseHex(fingerprint)));
+    // A time that does not fit into 32 bits would be signed as another one than is shown.
+    if (algorithm.isPss() || !Trailer.ending(trailer.bytes()).equals(Optional.of(trailer))) {
+      throw new Terms.Unusable("OpenPGP does not allow the request's algorithm or time");
+    }
+    return trailer;
+  }
+
+  static Map<String, String> parameters(Trailer trailer) {
+    return Map.of(
+        Terms.TIME, trailer.time().toString(), FINGERPRINT, OpenPgpKey.text(trailer.issuer()));
+  }
+
+  @Override
   public Prepared prepare(Path input, FormatOptions options) throws IOException {
-    return new Prepared(toBeSigned(input, trailer(options)));
+    return derive(input, options.terms(parameters(trailer(options)))).prepared();
   }
 
   String requestName(Path input, Trailer trailer) {
@@ -184,18 +212,14 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
   @Override
   public boolean isFor(SigningRequest request, Path document) throws IOException {
     Matcher name = named.matcher(request.name());
-    if (!name.find() || request.algorithm().isPss()) {
+    if (!name.find()) {
       return false;
     }
     try {
-      Instant time = Instant.parse(name.group(1));
-      Octets issuer = Octets.of(HexFormat.of().parseHex(name.group(2)));
-      Trailer trailer = new Trailer(type, request.algorithm(), time, issuer);
+      Trailer trailer = stated(request.algorithm(), Instant.parse(name.group(1)), name.group(2));
       ToBeSigned own = toBeSigned(document, trailer);
-      // A time that does not fit into 32 bits would be signed as another one than the name shows.
-      return Trailer.ending(trailer.bytes()).equals(Optional.of(trailer))
-          && request.matches(own.size(), own.digest());
-    } catch (DateTimeParseException | FormatException cannotBeSigned) {
+      return request.matches(own.size(), own.digest());
+    } catch (DateTimeParseException | Terms.Unusable | FormatException cannotBeSigned) {
       return false;
     }
   }

@@ -66,7 +66,8 @@ public final class OpenPgpFormat extends DocumentSignature implements FromDigest
         requestName(NO_INPUT, trailer),
         Purposes.DOCUMENT,
         /* afterDocument= */ true,
-        Octets.of(trailer.bytes()));
+        Octets.of(trailer.bytes()),
+        parameters(trailer));
   }
 
   @Override

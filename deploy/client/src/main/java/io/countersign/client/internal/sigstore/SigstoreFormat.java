@@ -10,10 +10,12 @@ import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FromDigest;
 import io.countersign.client.internal.format.RebuiltInput;
+import io.countersign.client.internal.format.Terms;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -79,12 +81,19 @@ public final class SigstoreFormat implements FromDigest, RebuiltInput {
   }
 
   @Override
+  public Derived derive(Path file, Terms terms) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return new Derived(
+          ToBeSigned.read(
+              DetachedSignatures.requestName(file, "sigstore bundle"), terms.algorithm(), in),
+          Map.of());
+    }
+  }
+
+  @Override
   public Prepared prepare(Path input, FormatOptions options) throws IOException {
     requireAlgorithm(options);
-    try (InputStream in = Files.newInputStream(input)) {
-      return new Prepared(
-          ToBeSigned.read(DetachedSignatures.requestName(input, "sigstore bundle"), ALGORITHM, in));
-    }
+    return derive(input, options.terms(Map.of())).prepared();
   }
 
   @Override

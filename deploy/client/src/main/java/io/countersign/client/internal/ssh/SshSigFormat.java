@@ -10,10 +10,12 @@ import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FromDigest;
 import io.countersign.client.internal.format.RebuiltInput;
+import io.countersign.client.internal.format.Terms;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.internal.ssh.SshEncoding;
@@ -112,14 +114,25 @@ public final class SshSigFormat implements FromDigest, RebuiltInput {
   }
 
   @Override
-  public Prepared prepare(Path input, FormatOptions options) throws IOException {
-    Message message = Message.of(namespace(options.parameters()), hash(options), input);
-    return new Prepared(
+  public Derived derive(Path file, Terms terms) throws IOException {
+    String namespace = terms.require(NAMESPACE, VALID_NAMESPACE.pattern());
+    Hash hash =
+        Hash.find(one -> one.algorithm == terms.algorithm())
+            .orElseThrow(() -> new Terms.Unusable("SSH does not allow the request's algorithm"));
+    return new Derived(
         ToBeSigned.of(
-            DetachedSignatures.requestName(input, "SSH signature"),
+            DetachedSignatures.requestName(file, "SSH signature"),
             Purposes.DOCUMENT,
-            options.algorithm(),
-            message.bytes()));
+            terms.algorithm(),
+            Message.of(namespace, hash, file).bytes()),
+        Map.of(NAMESPACE, namespace));
+  }
+
+  @Override
+  public Prepared prepare(Path input, FormatOptions options) throws IOException {
+    String namespace = namespace(options.parameters());
+    Hash unused = hash(options);
+    return derive(input, options.terms(Map.of(NAMESPACE, namespace))).prepared();
   }
 
   @Override
@@ -129,7 +142,8 @@ public final class SshSigFormat implements FromDigest, RebuiltInput {
         DetachedSignatures.requestName(NO_INPUT, "SSH signature"),
         Purposes.DOCUMENT,
         /* afterDocument= */ false,
-        Octets.of(message.bytes()));
+        Octets.of(message.bytes()),
+        Map.of(NAMESPACE, message.namespace()));
   }
 
   private static Hash hash(FormatOptions options) {

@@ -5,8 +5,10 @@ import io.countersign.client.FormatException.Kind;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.cms.SignerVerifiers;
+import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.Terms;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -57,6 +59,11 @@ public final class TimeStampFormat implements SignatureFormat {
   @Override
   public Set<String> parameters() {
     return Set.of();
+  }
+
+  @Override
+  public Derived derive(Path file, Terms terms) {
+    throw new Terms.Unusable("no request for a time stamp is made from a file");
   }
 
   @Override
