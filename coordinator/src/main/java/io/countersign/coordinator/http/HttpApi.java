@@ -72,7 +72,7 @@ public final class HttpApi {
       return Metrics.response(Metrics.standby());
     }
     if (path.equals(List.of("v1", "formats")) && ClientIdentity.hasCertificate(request)) {
-      return RecordRoutes.formats(Map.of(), Map.of());
+      return RecordRoutes.formats(Map.of(), Map.of(), /* subjects= */ false);
     }
     return Problem.standby(who.get()).response();
   }

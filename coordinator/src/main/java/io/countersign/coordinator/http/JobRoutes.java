@@ -87,6 +87,7 @@ record JobRoutes(
                       requireValidToken(job);
                       return records.showToCard(sequence);
                     })),
+        path("formats", () -> Routes.onGet(() -> formats(job))),
         path("requests", () -> Routes.onGet(() -> list(request, job))),
         path("requests", () -> Routes.onPost(() -> submitOne(request, job))),
         path(
@@ -98,6 +99,13 @@ record JobRoutes(
                 onSuccess(
                     own(Octets.ofHex(Routes.requireId(id)), job),
                     found -> requests.oneRequest(request, id, job.requester()))));
+  }
+
+  private CompletionStage<HttpResponse> formats(JobCall.Caller job) {
+    requireValidToken(job);
+    return new SubjectAdmission(asker, setup.ring())
+        .areTaken()
+        .thenApply(taken -> RecordRoutes.formats(Map.of(), Map.of(), taken));
   }
 
   /** Lists the run's recent requests for a document of one size, so that a re-run finds its own. */

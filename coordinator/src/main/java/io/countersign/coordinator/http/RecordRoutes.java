@@ -48,9 +48,14 @@ final class RecordRoutes {
    * @param nodes the versions that other nodes have reported
    * @param software the software hash of the answering coordinator; empty if unknown
    * @param builds the first 8 digits of the software hash that other nodes have reported
+   * @param subjects true if a request may have a subject
    */
   record FormatsView(
-      int coordinator, Map<String, Integer> nodes, String software, Map<String, String> builds) {}
+      int coordinator,
+      Map<String, Integer> nodes,
+      String software,
+      Map<String, String> builds,
+      boolean subjects) {}
 
   /**
    * @param disk the executor for blocking reads
@@ -100,8 +105,10 @@ final class RecordRoutes {
   /**
    * @param nodes empty on a standby, which reports only its own version
    */
-  static HttpResponse formats(Map<String, Integer> nodes, Map<String, String> builds) {
-    return Routes.ok(new FormatsView(Versions.RECORDS, nodes, RunningBuild.hash(), builds));
+  static HttpResponse formats(
+      Map<String, Integer> nodes, Map<String, String> builds, boolean subjects) {
+    return Routes.ok(
+        new FormatsView(Versions.RECORDS, nodes, RunningBuild.hash(), builds, subjects));
   }
 
   /**

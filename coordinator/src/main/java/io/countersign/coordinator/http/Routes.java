@@ -382,7 +382,11 @@ final class Routes {
   private CompletionStage<HttpResponse> formats() {
     return asker
         .ask(CoordinatorCommand.GetFormatVersions::new)
-        .thenCombine(asker.ask(CoordinatorCommand.GetBuilds::new), RecordRoutes::formats);
+        .thenCombine(
+            asker.ask(CoordinatorCommand.GetBuilds::new),
+            (nodes, builds) ->
+                RecordRoutes.formats(
+                    nodes, builds, new SubjectAdmission(asker, ring).areTakenBy(nodes)));
   }
 
   private CompletionStage<HttpResponse> custody() {

@@ -110,6 +110,9 @@ final class Submissions {
         .thenCombine(
             new RemarkAdmission(asker, setup.ring()).refusal(signed, body.approvals()),
             (content, remark) -> content.or(() -> remark))
+        .thenCombine(
+            new SubjectAdmission(asker, setup.ring()).refusal(signed, body.content()),
+            (earlier, subject) -> earlier.or(() -> subject))
         .thenCompose(
             why ->
                 why.isPresent()

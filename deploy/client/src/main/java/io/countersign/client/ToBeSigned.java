@@ -2,6 +2,7 @@ package io.countersign.client;
 
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.PendingRequests;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.x509.MessageVerifier;
@@ -23,6 +24,8 @@ import java.util.Optional;
  * @param size in bytes, or -1 if only the digest is known
  * @param digest under the algorithm's hash function
  * @param content the bytes, which every purpose but {@code document} needs
+ * @param subject the file that the bytes were made from. It is not sent to a ring whose members may
+ *     be too old to read it
  */
 public record ToBeSigned(
     String name,
@@ -30,7 +33,8 @@ public record ToBeSigned(
     SignatureAlgorithm algorithm,
     long size,
     Octets digest,
-    Optional<Octets> content) {
+    Optional<Octets> content,
+    Optional<FileSubject> subject) {
   /**
    * Replaces the characters that a request's name cannot hold.
    *
@@ -49,6 +53,17 @@ public record ToBeSigned(
                 .equals(digest))) {
       throw new IllegalArgumentException("the content does not have the given size and digest");
     }
+  }
+
+  /** Creates one without a subject. */
+  public ToBeSigned(
+      String name,
+      String purpose,
+      SignatureAlgorithm algorithm,
+      long size,
+      Octets digest,
+      Optional<Octets> content) {
+    this(name, purpose, algorithm, size, digest, content, Optional.empty());
   }
 
   /** Encloses the bytes, so that devices and approvers see them. */
@@ -75,7 +90,12 @@ public record ToBeSigned(
 
   /** Returns a copy with another purpose. */
   public ToBeSigned withPurpose(String other) {
-    return new ToBeSigned(name, other, algorithm, size, digest, content);
+    return new ToBeSigned(name, other, algorithm, size, digest, content, subject);
+  }
+
+  /** Returns a copy that names the file from which the bytes were made. */
+  public ToBeSigned withSubject(FileSubject file) {
+    return new ToBeSigned(name, purpose, algorithm, size, digest, content, Optional.of(file));
   }
 
   /** Returns true if the bytes are a valid signature of this under the key. */

@@ -66,6 +66,7 @@ public final class Json {
           .defaultSetterInfo(JsonSetter.Value.forValueNulls(Nulls.FAIL, Nulls.FAIL))
           .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
           .addModule(new OctetsModule())
+          .addModule(new MayLackModule())
           .build();
 
   private static final Pattern OBJECT_START = Pattern.compile("^\\s*+\\{(?=\\s*+\")");

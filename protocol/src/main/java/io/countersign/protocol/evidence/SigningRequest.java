@@ -1,6 +1,7 @@
 package io.countersign.protocol.evidence;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.countersign.protocol.evidence.internal.form.MayLack;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
@@ -9,6 +10,7 @@ import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A client's request to sign one document with one key and algorithm. Its id is the SHA-256 of the
@@ -32,7 +34,9 @@ import java.util.List;
  * @param note the requester's reason, which nobody verifies; empty for none
  * @param loseKeys the keys that a change of the ring may lose for good, separated by commas; empty
  *     for none
+ * @param subject the file that the document was made from, or null
  */
+@MayLack("subject")
 @ReadsUpTo(
     value = SigningRequest.EXTENDED_VERSION,
     adds = {"note", "loseKeys"})
@@ -51,7 +55,8 @@ public record SigningRequest(
     long notAfter,
     String nonce,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) String note,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) String loseKeys) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String loseKeys,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable FileSubject subject) {
   public static final String TYPE = "countersign-request+jws";
   public static final int VERSION = 1;
 
@@ -76,7 +81,14 @@ public record SigningRequest(
 
   public SigningRequest {
     Remarks.require(
-        "request", "note", note, loseKeys.isEmpty() ? v : version(note, ""), NOTED_VERSION);
+        "request",
+        "note",
+        note,
+        loseKeys.isEmpty() && subject == null ? v : version(note, "", null),
+        NOTED_VERSION);
+    check(
+        subject == null || (v == EXTENDED_VERSION && RequestKind.of(purpose).signsFiles()),
+        "a subject needs version 3 and the purpose document, cms or jws");
     if (!loseKeys.isEmpty()) {
       check(
           v == EXTENDED_VERSION && RequestKind.of(purpose) == RequestKind.ADMIN,
@@ -97,10 +109,7 @@ public record SigningRequest(
         size >= 0 || (size == SIZE_UNKNOWN && form.equals(FORM_DIGEST)),
         "size must not be negative, got " + size);
     check(
-        !name.isEmpty()
-            && name.length() <= 255
-            && name.indexOf('/') < 0
-            && name.codePoints().noneMatch(Name::isControl),
+        FileSubject.isName(name),
         "document name must have 1 to 255 characters, no '/' and no control characters");
     check(
         form.equals(FORM_CONTENT) || form.equals(FORM_DIGEST),
@@ -116,7 +125,7 @@ public record SigningRequest(
     check(Hex.spells(nonce, 16), "nonce must be 16 bytes in lower-case hex");
   }
 
-  /** Creates a request that may lose no key. */
+  /** Creates a request that has no subject and may lose no key. */
   public SigningRequest(
       int v,
       String key,
@@ -134,7 +143,7 @@ public record SigningRequest(
       String note) {
     this(
         v, key, purpose, alg, mode, digest, size, name, form, requester, notBefore, notAfter, nonce,
-        note, "");
+        note, "", null);
   }
 
   /** Creates a request without a note. */
@@ -163,24 +172,29 @@ public record SigningRequest(
    * @param text one line of at most 256 characters; empty for none
    */
   public SigningRequest withNote(String text) {
-    return with(text, loseKeys);
+    return with(text, loseKeys, subject);
   }
 
   /** Returns this request with {@link #loseKeys}, in the earliest version that can hold them. */
   public SigningRequest withLoseKeys(String keys) {
-    return with(note, keys);
+    return with(note, keys, subject);
   }
 
-  private static int version(String note, String loseKeys) {
-    if (!loseKeys.isEmpty()) {
+  /** Returns this request with a subject or none, in the earliest version that can hold it. */
+  public SigningRequest withSubject(@Nullable FileSubject file) {
+    return with(note, loseKeys, file);
+  }
+
+  private static int version(String note, String loseKeys, @Nullable FileSubject subject) {
+    if (!loseKeys.isEmpty() || subject != null) {
       return EXTENDED_VERSION;
     }
     return note.isEmpty() ? VERSION : NOTED_VERSION;
   }
 
-  private SigningRequest with(String text, String keys) {
+  private SigningRequest with(String text, String keys, @Nullable FileSubject file) {
     return new SigningRequest(
-        version(text, keys),
+        version(text, keys, file),
         key,
         purpose,
         alg,
@@ -194,7 +208,8 @@ public record SigningRequest(
         notAfter,
         nonce,
         text,
-        keys);
+        keys,
+        file);
   }
 
   public SignatureAlgorithm algorithm() {

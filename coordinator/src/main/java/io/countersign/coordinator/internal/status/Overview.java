@@ -16,13 +16,15 @@ import java.util.Optional;
  * The ring at a glance; the JSON of {@code GET /v1/overview}.
  *
  * @param status as for {@code GET /v1/status}
+ * @param subjects true if a request may have a subject
  */
 public record Overview(
     Object status,
     List<Node> nodes,
     List<KeyMargin> margins,
     List<Finding> findings,
-    List<PartyState> parties) {
+    List<PartyState> parties,
+    boolean subjects) {
 
   /**
    * An unrevoked party other than a requester. The ages are those of {@link CountsView.NodeAges}.
@@ -52,7 +54,12 @@ public record Overview(
             .toList(),
         assessment.margins().stream().map(margin -> margin(margin, ring)).toList(),
         assessment.findings(),
-        assessment.parties());
+        assessment.parties(),
+        /* subjects= */ false);
+  }
+
+  public Overview withSubjects(boolean taken) {
+    return new Overview(status, nodes, margins, findings, parties, taken);
   }
 
   private static Node node(Ring.Party party, List<CountsView.NodeAges> ages) {

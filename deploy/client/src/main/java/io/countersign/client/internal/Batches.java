@@ -80,7 +80,9 @@ public final class Batches {
    */
   public static SignedRequest request(
       RingAccess access, String key, List<ToBeSigned> items, SigningOptions options) {
-    byte[] list = list(items).toByteArray();
+    boolean subjects =
+        items.stream().anyMatch(item -> item.subject().isPresent()) && access.takesSubjects();
+    byte[] list = list(items, subjects).toByteArray();
     Ring.KeySet keySet = access.keySet(key);
     for (ToBeSigned item : items) {
       // The list has only a document's digest, so the ring would apply this rule after approval.
@@ -100,14 +102,20 @@ public final class Batches {
         key, ToBeSigned.of(name, Batch.PURPOSE, items.get(0).algorithm(), list), options);
   }
 
-  private static Octets list(List<ToBeSigned> items) {
+  /** Leaves the subjects out if the list has no room for them. */
+  private static Octets list(List<ToBeSigned> items, boolean subjects) {
     Octets list;
     try {
-      list = Batch.of(items.stream().map(Batches::entry).toList()).encode();
+      list =
+          Batch.of(items.stream().map(item -> entry(Subjects.asSent(item, subjects))).toList())
+              .encode();
     } catch (EvidenceException e) {
       throw new FormatException(String.valueOf(e.getMessage()));
     }
     if (list.length() > Mandate.MAX_BYTES) {
+      if (subjects) {
+        return list(items, false);
+      }
       throw new FormatException("the list of this batch exceeds 1 MiB: sign fewer files at once");
     }
     return list;
@@ -124,7 +132,8 @@ public final class Batches {
         item.algorithm().label(),
         item.size(),
         item.digest().hex(),
-        content);
+        content,
+        item.subject().orElse(null));
   }
 
   /**
@@ -155,7 +164,11 @@ public final class Batches {
       throws InterruptedException {
     Mandate mandate;
     try {
-      mandate = Mandate.of(parent, list(items));
+      // The ring may have been upgraded since the batch was made.
+      Octets named = list(items, true);
+      mandate =
+          Mandate.of(
+              parent, named.length() == parent.request().size() ? named : list(items, false));
     } catch (EvidenceException e) {
       throw new FormatException(
           FormatException.Kind.CHANGED, "the pending batch is for other files: " + e.getMessage());
@@ -246,7 +259,10 @@ public final class Batches {
           entry.requester(),
           entry.notBefore(),
           entry.notAfter(),
-          entry.nonce());
+          entry.nonce(),
+          entry.note(),
+          entry.loseKeys(),
+          entry.subject());
     }
 
     /** Describes an entry that the coordinator did not accept, in the form of a refused request. */

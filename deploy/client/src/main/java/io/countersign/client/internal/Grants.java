@@ -268,7 +268,9 @@ public final class Grants {
         Math.max(request.notBefore(), grant.notBefore()),
         Math.min(request.notAfter(), grant.notAfter()),
         Mandate.nonce(Octets.ofHex(grant.id()), unique),
-        request.note());
+        request.note(),
+        request.loseKeys(),
+        request.subject());
   }
 
   private static String digits(String id) {

@@ -2,6 +2,7 @@ package io.countersign.client.internal;
 
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Name;
@@ -67,6 +68,7 @@ public final class PendingRequests {
    * @param content the document, unless it is too large to send
    * @param note the requester's reason, or empty
    * @param loseKeys as in {@link SigningRequest}
+   * @param subject only if {@link RingAccess#takesSubjects}
    */
   public record Spec(
       String name,
@@ -79,7 +81,8 @@ public final class PendingRequests {
       Duration validity,
       String purpose,
       String note,
-      String loseKeys) {
+      String loseKeys,
+      Optional<FileSubject> subject) {
     /** Creates the parameters of a request without a note. */
     public Spec(
         String name,
@@ -91,17 +94,37 @@ public final class PendingRequests {
         String mode,
         Duration validity,
         String purpose) {
-      this(name, size, digest, content, key, algorithm, mode, validity, purpose, "", "");
+      this(
+          name,
+          size,
+          digest,
+          content,
+          key,
+          algorithm,
+          mode,
+          validity,
+          purpose,
+          "",
+          "",
+          Optional.empty());
     }
 
     public Spec withNote(String text) {
       return new Spec(
-          name, size, digest, content, key, algorithm, mode, validity, purpose, text, loseKeys);
+          name, size, digest, content, key, algorithm, mode, validity, purpose, text, loseKeys,
+          subject);
     }
 
     public Spec withLoseKeys(String keys) {
       return new Spec(
-          name, size, digest, content, key, algorithm, mode, validity, purpose, note, keys);
+          name, size, digest, content, key, algorithm, mode, validity, purpose, note, keys,
+          subject);
+    }
+
+    public Spec withSubject(Optional<FileSubject> file) {
+      return new Spec(
+          name, size, digest, content, key, algorithm, mode, validity, purpose, note, loseKeys,
+          file);
     }
 
     /** Returns true if the bytes are a valid signature of the document under the key. */
@@ -273,7 +296,12 @@ public final class PendingRequests {
             now,
             now + spec.validity().toSeconds(),
             HexFormat.of().formatHex(nonce));
-    SigningRequest noted = request.withNote(spec.note()).withLoseKeys(spec.loseKeys());
+    SigningRequest noted =
+        request
+            .withNote(spec.note())
+            .withLoseKeys(spec.loseKeys())
+            .withSubject(
+                spec.subject().filter(any -> RequestKind.of(request).signsFiles()).orElse(null));
     return sign(job == null ? noted : JobRequests.bound(noted, job.credential()));
   }
 
@@ -330,6 +358,8 @@ public final class PendingRequests {
     return pending.form().equals(form(spec))
         && Notes.resumes(spec.note(), pending)
         && spec.loseKeys().equals(pending.loseKeys())
+        && (pending.subject() == null
+            || spec.subject().stream().allMatch(pending.subject()::equals))
         && (pending.purpose().equals(spec.purpose())
             || (RequestKind.of(pending.purpose()) == RequestKind.DOCUMENT
                 && spec.key().record().signsAnything()));

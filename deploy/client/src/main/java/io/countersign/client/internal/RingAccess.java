@@ -41,6 +41,7 @@ public final class RingAccess implements AutoCloseable {
   private final IdentitySigner identity;
   private final Coordinators coordinators;
   private final PendingRequests pending;
+  private final Subjects subjects;
 
   /**
    * @param directory the requester's directory
@@ -61,6 +62,7 @@ public final class RingAccess implements AutoCloseable {
     connect =
         (name, address) -> new CoordinatorConnection(name, address, ring, tls, records, clock);
     coordinators = new Coordinators(connections(addresses));
+    subjects = new Subjects(ring, coordinators);
     pending = new PendingRequests(directory.resolve("requests"), ring, requester, identity, clock);
   }
 
@@ -83,6 +85,7 @@ public final class RingAccess implements AutoCloseable {
     this.identity = identity;
     this.connect = connect;
     coordinators = new Coordinators(connections(addresses));
+    subjects = new Subjects(ring, coordinators);
     pending =
         new PendingRequests(directory.resolve("requests"), ring, requester, identity, job, clock);
   }
@@ -199,8 +202,14 @@ public final class RingAccess implements AutoCloseable {
     return SigningKey.of(ring, keySet(name));
   }
 
+  /** Returns true if requests may have a subject. Before record version 5, it asks the ring. */
+  public boolean takesSubjects() {
+    return subjects.areTaken();
+  }
+
   /** Returns the parameters of a request, for {@link #pending}. */
-  public PendingRequests.Spec spec(String key, ToBeSigned toBeSigned, SigningOptions options) {
+  public PendingRequests.Spec spec(String key, ToBeSigned item, SigningOptions options) {
+    ToBeSigned toBeSigned = subjects.asSent(item);
     return new PendingRequests.Spec(
         toBeSigned.name(),
         toBeSigned.size(),
@@ -212,7 +221,8 @@ public final class RingAccess implements AutoCloseable {
         options.validity(),
         toBeSigned.purpose(),
         options.note(),
-        "");
+        "",
+        toBeSigned.subject());
   }
 
   /** Returns a new signed request, which is neither stored nor sent. */

@@ -1,5 +1,6 @@
 package io.countersign.deploy.ceremony;
 
+import io.countersign.coordinator.internal.request.SubjectMark;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.MakingFolder;
 import io.countersign.deploy.local.PrivateFiles;
@@ -112,6 +113,10 @@ public final class RingMaking {
       PrivateFiles.folder(records.resolveSibling(""));
       PrivateFiles.move(Records.folder(inside, plan), records);
       making.become(target);
+      for (RingFolder.NodeFolder coordinator : target.coordinators()) {
+        Path journal = PrivateFiles.folder(coordinator.path().resolve("journal"));
+        PrivateFiles.replace(SubjectMark.in(journal), "");
+      }
       return target;
     } catch (ClosedByInterruptException | FileLockInterruptionException e) {
       InterruptedException interrupted =

@@ -59,6 +59,9 @@ public enum Feature {
   /** An administrator's card proposes a change, with no requester. */
   CARD_PROPOSALS(5),
 
+  /** A request names the file that its bytes were made from. */
+  SUBJECTS(5),
+
   /** Nothing is taken away until those who remain have shown that they suffice. */
   SURVIVAL_PROOFS(5);
 

@@ -93,7 +93,8 @@ public final class JobRequests {
         start + r.notAfter() - r.notBefore(),
         nonce,
         r.note(),
-        r.loseKeys());
+        r.loseKeys(),
+        r.subject());
   }
 
   public static SignedRequest sign(SigningRequest request, JobCredential job, Jws.Signer key) {

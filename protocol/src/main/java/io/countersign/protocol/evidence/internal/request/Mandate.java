@@ -133,19 +133,20 @@ public final class Mandate {
   private static SigningRequest request(SignedRequest parent, Batch.Entry entry, int slot) {
     SigningRequest batch = parent.request();
     return new SigningRequest(
-        SigningRequest.VERSION,
-        batch.key(),
-        entry.purpose(),
-        entry.alg(),
-        batch.mode(),
-        entry.digest(),
-        entry.size(),
-        entry.name(),
-        entry.enclosed().isPresent() ? SigningRequest.FORM_CONTENT : SigningRequest.FORM_DIGEST,
-        batch.requester(),
-        batch.notBefore(),
-        batch.notAfter(),
-        nonce(parent.id(), slot));
+            SigningRequest.VERSION,
+            batch.key(),
+            entry.purpose(),
+            entry.alg(),
+            batch.mode(),
+            entry.digest(),
+            entry.size(),
+            entry.name(),
+            entry.enclosed().isPresent() ? SigningRequest.FORM_CONTENT : SigningRequest.FORM_DIGEST,
+            batch.requester(),
+            batch.notBefore(),
+            batch.notAfter(),
+            nonce(parent.id(), slot))
+        .withSubject(entry.subject());
   }
 
   /**

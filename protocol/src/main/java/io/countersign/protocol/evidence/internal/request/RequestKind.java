@@ -125,6 +125,11 @@ public enum RequestKind {
     return action;
   }
 
+  /** Returns true if such a request may be made from a file, and name it as its subject. */
+  public boolean signsFiles() {
+    return this == DOCUMENT || this == CMS || this == JWS;
+  }
+
   /** Returns true if a batch or grant may cover requests of this kind. */
   public boolean isCoverable() {
     return switch (this) {

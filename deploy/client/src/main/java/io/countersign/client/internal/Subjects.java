@@ -1,0 +1,84 @@
+package io.countersign.client.internal;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.client.ClientException;
+import io.countersign.client.ToBeSigned;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Whether a ring takes subjects, and the form in which an item is sent either way. Thread-safe. */
+final class Subjects {
+  /** Other formats keep their requests' names, which existing rules of machines may match. */
+  private static final Set<String> NAMED_AS_FILE = Set.of("rpm", "authenticode", "dsse", "cosign");
+
+  private static final Duration REMEMBERED = Duration.ofMinutes(1);
+
+  private final Ring ring;
+  private final Coordinators coordinators;
+  private volatile @Nullable Heard last;
+
+  private record Heard(boolean taken, Deadline until) {}
+
+  Subjects(Ring ring, Coordinators coordinators) {
+    this.ring = ring;
+    this.coordinators = coordinators;
+  }
+
+  boolean areTaken() {
+    if (Feature.SUBJECTS.in(ring.formatVersion())) {
+      return true;
+    }
+    Heard heard = last;
+    if (heard == null || heard.until().hasPassed()) {
+      heard = new Heard(areAnnounced(), Deadline.after(REMEMBERED));
+      last = heard;
+    }
+    return heard.taken();
+  }
+
+  /** Every ring takes a request without a subject, so a failure is left to the submission. */
+  private boolean areAnnounced() {
+    try {
+      byte[] body = coordinators.get("/v1/formats", Duration.ZERO);
+      return Json.readIgnoringUnknown("api", body, JsonNode.class).path("subjects").booleanValue();
+    } catch (ClientException | EvidenceException downOrOlder) {
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
+  ToBeSigned asSent(ToBeSigned item) {
+    return item.subject().isEmpty() ? item : asSent(item, areTaken());
+  }
+
+  static ToBeSigned asSent(ToBeSigned item, boolean taken) {
+    if (item.subject().isEmpty()) {
+      return item;
+    }
+    Optional<FileSubject> subject =
+        item.subject().filter(any -> taken && RequestKind.of(item.purpose()).signsFiles());
+    String name =
+        subject
+            .filter(file -> NAMED_AS_FILE.contains(file.format()))
+            .map(FileSubject::name)
+            .orElse(item.name());
+    return new ToBeSigned(
+        name,
+        item.purpose(),
+        item.algorithm(),
+        item.size(),
+        item.digest(),
+        item.content(),
+        subject);
+  }
+}
