@@ -57,6 +57,10 @@ public final class CountersignProvider extends Provider {
     putService(
         new RingService(
             this, "Signature", "Ed25519", List.of("EdDSA", "1.3.101.112", "OID.1.3.101.112")));
+    // These only refuse, with the reason. Java would say that no provider supports the key.
+    for (String hash : List.of("NONE", "MD5", "SHA1", "SHA224")) {
+      putService(new RingService(this, "Signature", hash + "withRSA", List.of()));
+    }
   }
 
   private void signature(String algorithm, String oid) {

@@ -24,7 +24,7 @@ public final class RingServices implements BiFunction<String, String, Object> {
       case "SHA512withRSA" -> new RingSignature(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512);
       case "RSASSA-PSS" -> new RingSignature(SignatureAlgorithm.RSASSA_PSS_SHA256);
       case "Ed25519" -> new RingSignature(SignatureAlgorithm.ED25519);
-      default -> throw new IllegalArgumentException("unknown service " + algorithm);
+      default -> RingSignature.refusing(algorithm);
     };
   }
 

@@ -20,7 +20,7 @@ import java.security.spec.PSSParameterSpec;
 import org.jspecify.annotations.Nullable;
 
 /** Hashes a message and has the ring sign it. It does not verify. */
-final class RingSignature extends SignatureSpi {
+class RingSignature extends SignatureSpi {
   private static final String SIGNS_ONLY =
       "the Countersign provider only signs: verify with another";
 
@@ -34,6 +34,18 @@ final class RingSignature extends SignatureSpi {
   RingSignature(SignatureAlgorithm algorithm) {
     this.algorithm = algorithm;
     buffer = new MessageBuffer(algorithm);
+  }
+
+  /** Returns an algorithm that a ring does not have, and that says so when it is given a key. */
+  static RingSignature refusing(String name) {
+    return new RingSignature(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256) {
+      @Override
+      protected void engineInitSign(PrivateKey privateKey) throws InvalidKeyException {
+        throw new InvalidKeyException(
+            "a ring does not sign %s: have the tool use SHA-256, SHA-384 or SHA-512 (apksigner: a minimum SDK version of 18 or more)"
+                .formatted(name));
+      }
+    };
   }
 
   @Override

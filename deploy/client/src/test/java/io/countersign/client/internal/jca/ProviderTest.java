@@ -114,6 +114,20 @@ class ProviderTest {
   }
 
   @Test
+  void saysWhyItDoesNotSignWithOtherHashes() {
+    for (String other : List.of("SHA1withRSA", "MD5withRSA", "SHA224withRSA", "NONEwithRSA")) {
+      assertThatThrownBy(() -> signing(other))
+          .isInstanceOf(InvalidKeyException.class)
+          .hasMessageContainingAll(other, "SHA-256");
+      assertThat(
+              provider
+                  .getService("Signature", other)
+                  .supportsParameter(LocalSigner.MAIN.privateKey()))
+          .isFalse();
+    }
+  }
+
+  @Test
   void aRefusalReachesTheCaller() {
     ring.refusing = true;
     assertThatThrownBy(() -> signing("SHA256withRSA").sign())
