@@ -37,6 +37,8 @@ enum Attribute {
   NEVER_EXTRACTABLE(0x164, Kind.FLAG),
   ALWAYS_SENSITIVE(0x165, Kind.FLAG),
   MODIFIABLE(0x170, Kind.FLAG),
+  EC_PARAMS(0x180, Kind.BYTES),
+  EC_POINT(0x181, Kind.BYTES),
   ALWAYS_AUTHENTICATE(0x202, Kind.FLAG);
 
   /** How a value travels: as one byte, as eight, or after its length. */

@@ -21,6 +21,9 @@ final class PrivateSocket implements AutoCloseable {
   /** The longest path that Java can bind on every Unix. */
   private static final int MAX_PATH_BYTES = 102;
 
+  /** Tools that wait for a place do so in the queue of the socket. */
+  private static final int BACKLOG = 1024;
+
   private static final int FILE_TYPE = 0xf000;
   private static final int SOCKET_TYPE = 0xc000;
 
@@ -54,7 +57,7 @@ final class PrivateSocket implements AutoCloseable {
     removeIfStale(path);
     ServerSocketChannel channel = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
     try {
-      channel.bind(UnixDomainSocketAddress.of(path));
+      channel.bind(UnixDomainSocketAddress.of(path), BACKLOG);
       Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-------"));
     } catch (IOException e) {
       channel.close();

@@ -3,6 +3,7 @@ package io.countersign.client.internal.pkcs11;
 import io.countersign.client.internal.tool.Message;
 import io.countersign.client.internal.tool.MessageBuffer;
 import io.countersign.client.internal.tool.ToolKey;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.ByteArrayOutputStream;
@@ -19,7 +20,7 @@ import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.DigestInfo;
 
 /**
- * Turns the input between {@code C_SignInit} and the signature into a message. The result is always
+ * Turns the input between {@code C_SignInit} and the signature into a message. For RSA it is always
  * an algorithm and a digest, which the devices pad themselves; no other bytes are ever signed.
  */
 final class SignOperation {
@@ -27,6 +28,9 @@ final class SignOperation {
   private static final int MAX_HASHED = 83;
 
   private static final int PSS_PARAMETER_BYTES = 3 * Long.BYTES;
+
+  /** How the versions of p11-kit encode a missing parameter. */
+  private static final List<String> NO_PARAMETER = List.of("", "00", "ffffffff");
 
   /**
    * @param type its {@code CKM_} value
@@ -77,6 +81,17 @@ final class SignOperation {
                         ReturnValue.MECHANISM_INVALID,
                         "mechanism 0x%x is not supported: use PKCS#1 v1.5 or PSS with SHA-256, SHA-384 or SHA-512"
                             .formatted(mechanismType)));
+    if (!mechanism.fits(key)) {
+      throw new TokenException(
+          ReturnValue.KEY_TYPE_INCONSISTENT,
+          "CKM_%s is not for the type of key %s: choose another key or mechanism"
+              .formatted(mechanism, key.name()));
+    }
+    if (mechanism == Mechanism.EDDSA && !NO_PARAMETER.contains(Octets.of(parameter).hex())) {
+      throw new TokenException(
+          ReturnValue.MECHANISM_PARAM_INVALID,
+          "a ring signs neither Ed25519ph nor Ed25519ctx: use CKM_EDDSA without a parameter");
+    }
     this.key = key;
     pss = mechanism.pss ? Optional.of(pssAlgorithm(mechanism, parameter)) : Optional.empty();
     message = mechanism.hashing().map(MessageBuffer::new);
@@ -98,7 +113,7 @@ final class SignOperation {
     throw new TokenException(
         ReturnValue.MECHANISM_PARAM_INVALID,
         "PSS needs SHA-256, SHA-384 or SHA-512, MGF1 with the same hash, and a salt as long as the"
-            + " hash (openssl: -sigopt rsa_pss_saltlen:digest)");
+            + " hash (openssl: -sigopt rsa_pss_saltlen:digest; mkimage: padding = \"pkcs-1.5\" in the signature node)");
   }
 
   ToolKey key() {
@@ -119,7 +134,13 @@ final class SignOperation {
 
   Message finish() throws TokenException {
     if (message.isPresent()) {
-      return message.get().finish();
+      Message whole = message.get().finish();
+      if (whole.content().isEmpty() && !KeyType.of(whole.algorithm()).signsDigest()) {
+        throw new TokenException(
+            ReturnValue.DATA_LEN_RANGE,
+            "an Ed25519 key signs at most 1 MiB: use a format that hashes first, or an RSA key");
+      }
+      return whole;
     }
     byte[] input = hashed.toByteArray();
     if (pss.isEmpty()) {

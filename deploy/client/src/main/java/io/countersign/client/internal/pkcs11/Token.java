@@ -2,25 +2,35 @@ package io.countersign.client.internal.pkcs11;
 
 import io.countersign.client.internal.tool.ToolKey;
 import io.countersign.client.internal.tool.ToolSigner;
+import io.countersign.protocol.wire.Wire;
 import java.security.SignatureException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** What all connections share: the objects, whose handles count from 1, and the ring. */
 final class Token {
-  /** Each operation may hold a message that is small enough to enclose. */
-  static final int MAX_OPERATIONS = 32;
+  /** The bytes that all operations together may keep, to enclose them in their requests. */
+  private static final int MAX_KEPT = 32 * Wire.MAX_CONTENT;
 
   private final ToolSigner signer;
   private final List<TokenObject> objects;
-  private final Semaphore operations = new Semaphore(MAX_OPERATIONS);
+  private final Semaphore memory = new Semaphore(MAX_KEPT);
 
   Token(ToolSigner signer) {
     this.signer = signer;
     objects = signer.keys().stream().flatMap(key -> TokenObject.of(key).stream()).toList();
+  }
+
+  /** Returns the mechanisms for the types of key that the token has. */
+  List<Long> mechanisms() {
+    return Stream.of(Mechanism.values())
+        .filter(mechanism -> signer.keys().stream().anyMatch(mechanism::fits))
+        .map(mechanism -> mechanism.type)
+        .toList();
   }
 
   Optional<TokenObject> object(long handle) {
@@ -36,23 +46,26 @@ final class Token {
         .toList();
   }
 
-  /** Starts an operation, which the caller must end with {@link #release}. */
   SignOperation begin(long keyHandle, long mechanism, byte[] parameter) throws TokenException {
     ToolKey key =
         object(keyHandle)
             .flatMap(TokenObject::signingKey)
             .orElseThrow(() -> new TokenException(ReturnValue.KEY_HANDLE_INVALID));
-    SignOperation operation = new SignOperation(key, mechanism, parameter);
-    if (!operations.tryAcquire()) {
-      throw new TokenException(
-          ReturnValue.DEVICE_MEMORY,
-          MAX_OPERATIONS + " signatures are in progress already: run fewer tools at once");
-    }
-    return operation;
+    return new SignOperation(key, mechanism, parameter);
   }
 
-  void release() {
-    operations.release();
+  /** Takes memory for input, which the caller must give back with {@link #release}. */
+  void reserve(int bytes) throws TokenException {
+    if (!memory.tryAcquire(bytes)) {
+      throw new TokenException(
+          ReturnValue.DEVICE_MEMORY,
+          "the signatures in progress hold %d MiB of input already: give the tool fewer threads"
+              .formatted(MAX_KEPT >> 20));
+    }
+  }
+
+  void release(int bytes) {
+    memory.release(bytes);
   }
 
   /** Asks the ring for the signature, and waits for it. */

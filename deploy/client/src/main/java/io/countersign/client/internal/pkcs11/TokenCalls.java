@@ -2,7 +2,6 @@ package io.countersign.client.internal.pkcs11;
 
 import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -83,14 +82,14 @@ final class TokenCalls implements AutoCloseable {
       }
       case GET_MECHANISM_LIST -> {
         requireSlot(in);
-        out.ulongs(Arrays.stream(Mechanism.values()).map(one -> one.type).toList(), in.capacity());
+        out.ulongs(token.mechanisms(), in.capacity());
       }
       case GET_MECHANISM_INFO -> {
         requireSlot(in);
-        if (Mechanism.of(in.ulong()).isEmpty()) {
-          throw new TokenException(ReturnValue.MECHANISM_INVALID);
-        }
-        TokenInfo.mechanism(out);
+        TokenInfo.mechanism(
+            Mechanism.of(in.ulong())
+                .orElseThrow(() -> new TokenException(ReturnValue.MECHANISM_INVALID)),
+            out);
       }
       case OPEN_SESSION -> out.ulong(openSession(in));
       case CLOSE_SESSION -> closeSession(in.ulong());

@@ -10,6 +10,7 @@ final class TokenInfo {
   private static final long UNAVAILABLE = -1;
   private static final int MIN_BITS = 2048;
   private static final int MAX_BITS = 8192;
+  private static final int ED25519_BITS = 255;
   private static final int MAX_PIN = 255;
 
   private TokenInfo() {}
@@ -40,7 +41,11 @@ final class TokenInfo {
     out.version(1, 0).version(1, 0).padded("", 16);
   }
 
-  static void mechanism(RpcWriter out) {
-    out.ulong(MIN_BITS).ulong(MAX_BITS).ulong(CKF_SIGN);
+  static void mechanism(Mechanism mechanism, RpcWriter out) {
+    switch (mechanism.keyType()) {
+      case RSA -> out.ulong(MIN_BITS).ulong(MAX_BITS);
+      case ED25519 -> out.ulong(ED25519_BITS).ulong(ED25519_BITS);
+    }
+    out.ulong(CKF_SIGN);
   }
 }

@@ -1,11 +1,14 @@
 package io.countersign.client.internal.pkcs11;
 
 import io.countersign.client.internal.tool.ToolKey;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAPublicKey;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -13,6 +16,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.bouncycastle.asn1.ASN1Integer;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.DERPrintableString;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.util.BigIntegers;
 
 /**
@@ -25,6 +31,7 @@ record TokenObject(Map<Attribute, Octets> attributes, Optional<ToolKey> signingK
   private static final long CKO_PUBLIC_KEY = 2;
   private static final long CKO_PRIVATE_KEY = 3;
   private static final long CKK_RSA = 0;
+  private static final long CKK_EC_EDWARDS = 0x40;
   private static final long CKC_X_509 = 0;
   private static final long CATEGORY_USER = 1;
   private static final long CATEGORY_AUTHORITY = 2;
@@ -64,13 +71,10 @@ record TokenObject(Map<Attribute, Octets> attributes, Optional<ToolKey> signingK
   private static Map<Attribute, Octets> key(long objectClass, ToolKey key) {
     byte[] encoded = key.publicKey().getEncoded();
     Map<Attribute, Octets> values = common(objectClass, key.name(), encoded);
-    values.put(Attribute.KEY_TYPE, number(CKK_RSA));
-    values.put(
-        Attribute.MODULUS, Octets.of(BigIntegers.asUnsignedByteArray(key.rsa().getModulus())));
-    values.put(Attribute.MODULUS_BITS, number(key.rsa().getModulus().bitLength()));
-    values.put(
-        Attribute.PUBLIC_EXPONENT,
-        Octets.of(BigIntegers.asUnsignedByteArray(key.rsa().getPublicExponent())));
+    switch (KeyType.of(key.publicKey())) {
+      case RSA -> putRsa(values, key.rsa());
+      case ED25519 -> putEd25519(values, SubjectPublicKeyInfo.getInstance(encoded));
+    }
     values.put(Attribute.PUBLIC_KEY_INFO, Octets.of(encoded));
     values.put(
         Attribute.SUBJECT,
@@ -79,6 +83,28 @@ record TokenObject(Map<Attribute, Octets> attributes, Optional<ToolKey> signingK
             : Octets.of(key.chain().get(0).getSubjectX500Principal().getEncoded()));
     flags(values, false, Attribute.DERIVE, Attribute.LOCAL);
     return values;
+  }
+
+  private static void putRsa(Map<Attribute, Octets> values, RSAPublicKey key) {
+    values.put(Attribute.KEY_TYPE, number(CKK_RSA));
+    values.put(Attribute.MODULUS, Octets.of(BigIntegers.asUnsignedByteArray(key.getModulus())));
+    values.put(Attribute.MODULUS_BITS, number(key.getModulus().bitLength()));
+    values.put(
+        Attribute.PUBLIC_EXPONENT,
+        Octets.of(BigIntegers.asUnsignedByteArray(key.getPublicExponent())));
+  }
+
+  private static void putEd25519(Map<Attribute, Octets> values, SubjectPublicKeyInfo key) {
+    values.put(Attribute.KEY_TYPE, number(CKK_EC_EDWARDS));
+    try {
+      values.put(
+          Attribute.EC_PARAMS, Octets.of(new DERPrintableString("edwards25519").getEncoded()));
+      values.put(
+          Attribute.EC_POINT,
+          Octets.of(new DEROctetString(key.getPublicKeyData().getOctets()).getEncoded()));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private static TokenObject certificate(

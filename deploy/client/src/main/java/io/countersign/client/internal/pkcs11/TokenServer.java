@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /** Serves the token to processes of this user, each connection in its own thread. */
@@ -22,6 +23,7 @@ public final class TokenServer implements AutoCloseable {
   private final Token token;
   private final Consumer<String> operator;
   private final Set<SocketChannel> connections = ConcurrentHashMap.newKeySet();
+  private final Semaphore places = new Semaphore(MAX_CONNECTIONS);
 
   private TokenServer(PrivateSocket socket, Token token, Consumer<String> operator) {
     this.socket = socket;
@@ -60,6 +62,7 @@ public final class TokenServer implements AutoCloseable {
   }
 
   void serve(UserPrincipal admitted) throws IOException {
+    boolean full = false;
     while (true) {
       SocketChannel connection;
       try {
@@ -67,15 +70,16 @@ public final class TokenServer implements AutoCloseable {
       } catch (ClosedChannelException closed) {
         return;
       }
-      if (connections.size() >= MAX_CONNECTIONS) {
-        operator.accept(
-            "connection refused: "
-                + MAX_CONNECTIONS
-                + " are open already; run fewer tools at once");
-        connection.close();
-        continue;
-      }
       connections.add(connection);
+      if (places.tryAcquire()) {
+        full = false;
+      } else {
+        if (!full) {
+          operator.accept(MAX_CONNECTIONS + " tools are connected: further ones wait their turn");
+        }
+        full = true;
+        places.acquireUninterruptibly();
+      }
       Thread thread = new Thread(() -> converse(connection, admitted), "pkcs11-connection");
       thread.setDaemon(true);
       thread.start();
@@ -90,16 +94,18 @@ public final class TokenServer implements AutoCloseable {
         operator.accept("connection refused: it is from another user, " + peer.getName());
         return;
       }
-      RpcConnection.serve(
-          Channels.newInputStream(connection), Channels.newOutputStream(connection), calls);
-    } catch (ClosedChannelException serverClosed) {
-      // The operator stopped the server, and needs no report.
+      try (ToolInput input = ToolInput.of(connection)) {
+        RpcConnection.serve(input, Channels.newOutputStream(connection), calls);
+      }
+    } catch (ClosedChannelException stopped) {
+      // The server or the tool was stopped, which needs no report.
     } catch (EOFException e) {
       operator.accept("connection ended in the middle of a frame");
     } catch (IOException e) {
       operator.accept("connection ended: " + Causes.of(e));
     } finally {
       connections.remove(connection);
+      places.release();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.client.internal.pkcs11;
 
+import io.countersign.protocol.wire.Wire;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -10,6 +11,7 @@ final class TokenSession {
   private final boolean readWrite;
   private @Nullable List<Long> found;
   private @Nullable SignOperation operation;
+  private int reserved;
 
   TokenSession(Token token, boolean readWrite) {
     this.token = token;
@@ -45,7 +47,11 @@ final class TokenSession {
   /** Adds input. As PKCS#11 prescribes, a failure ends the operation. */
   void update(byte[] part) throws TokenException {
     try {
-      active(operation).update(part);
+      SignOperation current = active(operation);
+      int kept = Math.min(part.length, Wire.MAX_CONTENT - reserved);
+      token.reserve(kept);
+      reserved += kept;
+      current.update(part);
     } catch (TokenException e) {
       endSigning();
       throw e;
@@ -63,7 +69,7 @@ final class TokenSession {
       return;
     }
     try {
-      current.update(lastPart);
+      update(lastPart);
       out.array(token.sign(current));
     } finally {
       endSigning();
@@ -71,10 +77,9 @@ final class TokenSession {
   }
 
   void endSigning() {
-    if (operation != null) {
-      operation = null;
-      token.release();
-    }
+    operation = null;
+    token.release(reserved);
+    reserved = 0;
   }
 
   private static void requireNone(@Nullable Object state) throws TokenException {

@@ -16,6 +16,7 @@ final class RequestReport {
   private final ToBeSigned toBeSigned;
   private final Consumer<String> operator;
   private String last = "";
+  private String open = "";
 
   RequestReport(String key, ToBeSigned toBeSigned, Consumer<String> operator) {
     this.key = key;
@@ -25,6 +26,7 @@ final class RequestReport {
 
   /** Reports what is missing, once for each change. */
   void pending(RequestStatus status) {
+    open = status.hasEnded() ? "" : status.id();
     if (status.hasEnded() || status.missing().isEmpty() || status.missing().equals(last)) {
       return;
     }
@@ -41,6 +43,16 @@ final class RequestReport {
     }
     last = status.missing();
     operator.accept(safe("request " + status.id() + " waits: " + last));
+  }
+
+  /** Reports what becomes of a request for which the tool no longer waits. */
+  void abandoned() {
+    if (!open.isEmpty()) {
+      operator.accept(
+          safe(
+              "the request stays open: sign the same bytes again to resume it, or run countersign request cancel "
+                  + open));
+    }
   }
 
   /** Returns the signature, or explains why there is none after the wait. */

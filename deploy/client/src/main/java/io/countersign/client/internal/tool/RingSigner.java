@@ -8,6 +8,7 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.SigningOperation;
+import io.countersign.client.internal.formats.ApkSigning;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -126,14 +127,19 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
     try {
       access.refresh();
       ToBeSigned toBeSigned = toBeSigned(key, message);
+      message.content().flatMap(ApkSigning::describe).ifPresent(operator);
       RequestReport report = new RequestReport(key.name(), toBeSigned, operator);
-      SigningResult result = request(key, toBeSigned, report::pending);
-      return report.signature(result, settings.timeout());
+      try {
+        return report.signature(request(key, toBeSigned, report::pending), settings.timeout());
+      } catch (InterruptedException e) {
+        report.abandoned();
+        throw e;
+      }
     } catch (ClientException | IOException | IllegalArgumentException e) {
       throw new SignatureException(RequestReport.safe(Causes.of(e)), e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new SignatureException("interrupted while waiting for the signature", e);
+      throw new SignatureException("the tool was interrupted while waiting for the signature", e);
     }
   }
 

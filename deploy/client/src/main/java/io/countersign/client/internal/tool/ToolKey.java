@@ -1,5 +1,6 @@
 package io.countersign.client.internal.tool;
 
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
@@ -11,13 +12,16 @@ import java.util.List;
  * @param chain the key's certificate and then its issuers; empty if the user gave none
  */
 public record ToolKey(String name, PublicKey publicKey, List<X509Certificate> chain) {
-  /** Returns the key for a tool that is offered only RSA keys. */
+  /** Returns the public key, which must be of that type. */
   public RSAPublicKey rsa() {
     return (RSAPublicKey) publicKey;
   }
 
-  /** Returns the length of an RSA signature in bytes. */
+  /** Returns the length of a signature in bytes. */
   public int signatureLength() {
-    return (rsa().getModulus().bitLength() + 7) / 8;
+    return switch (KeyType.of(publicKey)) {
+      case RSA -> (rsa().getModulus().bitLength() + 7) / 8;
+      case ED25519 -> 64;
+    };
   }
 }

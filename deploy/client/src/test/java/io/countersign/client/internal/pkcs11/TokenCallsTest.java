@@ -3,11 +3,18 @@ package io.countersign.client.internal.pkcs11;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.client.internal.tool.Message;
 import io.countersign.client.internal.tool.RecordingSigner;
+import io.countersign.client.internal.tool.ToolKey;
+import io.countersign.client.internal.tool.ToolSigner;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.Wire;
 import java.net.ProtocolException;
 import java.nio.charset.StandardCharsets;
+import java.security.KeyFactory;
+import java.security.PublicKey;
 import java.security.Signature;
+import java.security.spec.X509EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -27,7 +34,7 @@ class TokenCallsTest {
 
   private final RecordingSigner ring = new RecordingSigner();
   private final List<String> told = new ArrayList<>();
-  private final TokenCalls calls = new TokenCalls(new Token(ring), told::add);
+  private TokenCalls calls = new TokenCalls(new Token(ring), told::add);
 
   static RpcWriter call(Call call) {
     return RpcWriter.message(call.id, call.request);
@@ -38,7 +45,7 @@ class TokenCallsTest {
     return call(Call.INITIALIZE).array(handshake).oneByte(0).array(new byte[1]);
   }
 
-  private static RpcWriter openSession() {
+  static RpcWriter openSession() {
     return call(Call.OPEN_SESSION).ulong(TokenCalls.SLOT).ulong(4);
   }
 
@@ -46,11 +53,11 @@ class TokenCallsTest {
     return call(Call.SIGN_INIT).ulong(session).uint32(mechanism).bytes(parameter).ulong(key);
   }
 
-  private static RpcWriter signInit(int mechanism, byte[] parameter) {
+  static RpcWriter signInit(int mechanism, byte[] parameter) {
     return signInit(SESSION, mechanism, parameter, PRIVATE_KEY);
   }
 
-  private static RpcWriter sign(String hex, int capacity) {
+  static RpcWriter sign(String hex, int capacity) {
     return call(Call.SIGN).ulong(SESSION).array(HexFormat.of().parseHex(hex)).uint32(capacity);
   }
 
@@ -152,6 +159,63 @@ class TokenCallsTest {
   }
 
   @Test
+  void theRefusalOfAnotherSaltNamesWhatMkimageCanDo() throws Exception {
+    fails(ReturnValue.MECHANISM_PARAM_INVALID, signInit(0xd, pss(0x250, 2, 222)));
+    assertThat(told).singleElement().asString().contains("mkimage", "pkcs-1.5");
+  }
+
+  @Test
+  void anEd25519KeySignsOnlyWholeMessagesWithoutContext() throws Exception {
+    byte[] absent = {0};
+    fails(ReturnValue.KEY_TYPE_INCONSISTENT, signInit(0x1057, absent));
+    String point = "58" + "66".repeat(31);
+    PublicKey key =
+        KeyFactory.getInstance("Ed25519")
+            .generatePublic(
+                new X509EncodedKeySpec(
+                    HexFormat.of().parseHex("302a300506032b6570032100" + point)));
+    List<Message> asked = new ArrayList<>();
+    Token token =
+        new Token(
+            new ToolSigner() {
+              @Override
+              public List<ToolKey> keys() {
+                return List.of(new ToolKey("ed", key, List.of()));
+              }
+
+              @Override
+              public Octets sign(ToolKey used, Message message) {
+                asked.add(message);
+                return Octets.of(new byte[64]);
+              }
+            });
+    calls = new TokenCalls(token, told::add);
+    open();
+    assertThat(token.object(PUBLIC_KEY).orElseThrow().attributes().values())
+        .map(Octets::hex)
+        .contains("0420" + point);
+
+    fails(ReturnValue.KEY_TYPE_INCONSISTENT, signInit(0x40, NO_PARAMETER));
+    for (String variant : List.of("0101ffffffff", "01000000000161", "0100ffffffff")) {
+      fails(
+          ReturnValue.MECHANISM_PARAM_INVALID, signInit(0x1057, HexFormat.of().parseHex(variant)));
+    }
+    ok(signInit(0x1057, absent));
+    fails(ReturnValue.DATA_LEN_RANGE, sign("00".repeat(Wire.MAX_CONTENT + 1), 64));
+    for (RpcWriter init : List.of(signInit(0x1057, absent), signInit(0x8001001c, NO_PARAMETER))) {
+      ok(init);
+      assertThat(ok(sign("010203", 64)).array()).hasSize(64);
+    }
+    assertThat(asked)
+        .hasSize(2)
+        .allSatisfy(
+            message -> {
+              assertThat(message.algorithm().label()).isEqualTo("Ed25519");
+              assertThat(message.content()).contains(Octets.of(TEXT));
+            });
+  }
+
+  @Test
   void hasNeitherRawRsaNorSha1NorDecryption() throws Exception {
     fails(ReturnValue.MECHANISM_INVALID, signInit(0x3, NO_PARAMETER));
     fails(ReturnValue.MECHANISM_INVALID, signInit(0x6, NO_PARAMETER));
@@ -188,18 +252,24 @@ class TokenCallsTest {
   }
 
   @Test
-  void sessionsAndOperationsAreBounded() throws Exception {
+  void sessionsAndBufferedInputAreBounded() throws Exception {
     for (int open = 1; open < TokenCalls.MAX_SESSIONS; open++) {
       ok(openSession());
     }
     fails(ReturnValue.SESSION_COUNT, openSession());
-    for (int session = 1; session <= Token.MAX_OPERATIONS; session++) {
+    for (int session = 1; session <= TokenCalls.MAX_SESSIONS; session++) {
       ok(signInit(session, 0x40, NO_PARAMETER, PRIVATE_KEY));
     }
-    RpcWriter oneMore = signInit(TokenCalls.MAX_SESSIONS, 0x40, NO_PARAMETER, PRIVATE_KEY);
-    fails(ReturnValue.DEVICE_MEMORY, oneMore);
+    byte[] large = new byte[Wire.MAX_CONTENT];
+    for (int session = 1; session <= 32; session++) {
+      ok(call(Call.SIGN_UPDATE).ulong(session).array(large));
+    }
+    // What cannot be enclosed is only hashed.
+    ok(call(Call.SIGN_UPDATE).ulong(SESSION).array(large));
+    fails(ReturnValue.DEVICE_MEMORY, call(Call.SIGN_UPDATE).ulong(33).array(TEXT));
     ok(call(Call.CLOSE_SESSION).ulong(SESSION));
-    ok(oneMore);
+    ok(call(Call.SIGN_UPDATE).ulong(34).array(large));
+    fails(ReturnValue.DEVICE_MEMORY, call(Call.SIGN_UPDATE).ulong(35).array(TEXT));
   }
 
   @Test

@@ -30,6 +30,7 @@ class TokenServerTest {
   @TempDir Path directory;
 
   private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
+  private final RecordingSigner ring = new RecordingSigner();
   private final List<AutoCloseable> open = new ArrayList<>();
 
   @AfterEach
@@ -40,7 +41,7 @@ class TokenServerTest {
   }
 
   private TokenServer listen(Path socket) throws IOException {
-    TokenServer server = TokenServer.listen(socket, new RecordingSigner(), told::add);
+    TokenServer server = TokenServer.listen(socket, ring, told::add);
     open.add(server);
     return server;
   }
@@ -101,13 +102,43 @@ class TokenServerTest {
   }
 
   @Test
-  void connectionsAreBounded() throws Exception {
+  void aToolBeyondTheLimitWaitsForAPlace() throws Exception {
     TokenServer server = serve(Files.getOwner(directory));
-    for (int i = 0; i < TokenServer.MAX_CONNECTIONS; i++) {
+    SocketChannel first = greeted(server);
+    for (int i = 1; i < TokenServer.MAX_CONNECTIONS; i++) {
       greeted(server);
     }
-    assertThat(read(connect(server))).isEqualTo(-1);
-    assertThat(told.take()).contains("are open already");
+    SocketChannel queued = connect(server);
+    assertThat(told.take()).contains("wait their turn");
+    queued.write(ByteBuffer.wrap(new byte[1]));
+    first.close();
+    assertThat(read(queued)).isEqualTo(1);
+    // The server also ends while a tool waits.
+    connect(server);
+  }
+
+  @Test
+  void aToolThatIsStoppedWhilePeopleDecideGivesItsPlaceBack() throws Exception {
+    ring.undecided = true;
+    TokenServer server = serve(Files.getOwner(directory));
+    RpcWriter frames = new RpcWriter();
+    for (RpcWriter call :
+        List.of(
+            TokenCallsTest.initialize(),
+            TokenCallsTest.openSession(),
+            TokenCallsTest.signInit(0x40, new byte[0]),
+            TokenCallsTest.sign("00", 256),
+            // From another thread of the tool.
+            TokenCallsTest.openSession())) {
+      frames.uint32(16).uint32(0).string(call.toByteArray());
+    }
+    for (int i = 0; i <= TokenServer.MAX_CONNECTIONS; i++) {
+      try (SocketChannel tool = greeted(server)) {
+        tool.write(ByteBuffer.wrap(frames.toByteArray()));
+        ring.waiting.acquire();
+      }
+    }
+    assertThat(told).contains("not signed: request 12ab stays open");
   }
 
   @Test

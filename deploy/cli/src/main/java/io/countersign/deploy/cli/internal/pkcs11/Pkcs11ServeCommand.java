@@ -61,7 +61,7 @@ final class Pkcs11ServeCommand implements Callable<Integer> {
   @Option(
       names = "--key",
       paramLabel = "NAME",
-      description = "A key to serve; may be repeated (default: all but the admin key).")
+      description = "A key to serve; may be repeated (default: all RSA keys but the admin key).")
   private List<String> keys = new ArrayList<>();
 
   @Option(
@@ -107,12 +107,22 @@ final class Pkcs11ServeCommand implements Callable<Integer> {
     ToolSettings settings =
         new ToolSettings(
             options.existing().clientConfig(), keys, certificates, wait, grant, name, note.text());
-    try (RingSigner signer = RingSigner.open(settings, Set.of(KeyType.RSA), Console::say);
+    // Many tools complain of a key whose type they do not know.
+    Set<KeyType> types = keys.isEmpty() ? Set.of(KeyType.RSA) : Set.of(KeyType.values());
+    try (RingSigner signer = RingSigner.open(settings, types, Console::say);
         TokenServer server =
             TokenServer.listen(
                 socket.orElseGet(Pkcs11ServeCommand::newSocketPath), signer, Console::say)) {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(server)));
       announce(server, signer.keys().stream().map(ToolKey::name).toList());
+      if (signer.keys().isEmpty()) {
+        Console.say("the ring has no RSA key for tools: name an Ed25519 key with --key");
+      } else if (signer.keys().stream()
+          .anyMatch(key -> KeyType.of(key.publicKey()) == KeyType.ED25519)) {
+        Console.say(
+            "p11-kit 0.26.5 and earlier do not forward CKM_EDDSA: if a tool reports an invalid"
+                + " mechanism, see docs/sign/existing-tools.md");
+      }
       server.serve();
     }
     return ExitCode.DONE.code();
