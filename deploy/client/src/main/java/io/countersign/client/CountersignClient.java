@@ -1,5 +1,6 @@
 package io.countersign.client;
 
+import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
@@ -8,6 +9,8 @@ import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.SigningOperation;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.client.internal.formats.FormatSigning;
+import io.countersign.client.internal.formats.RawSubject;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.key.KeyType;
@@ -120,9 +123,19 @@ public final class CountersignClient implements AutoCloseable {
       throws IOException, InterruptedException {
     access.refresh();
     Ring.KeySet keySet = access.keySet(key);
-    ToBeSigned read = ToBeSigned.read(name, algorithm, document);
+    DocumentDigests read = DocumentDigests.read(document, RawSubject.hashes(algorithm));
     String purpose = SigningRule.purposeFor(keySet.record(), read.content());
-    return access.sign(key, read.withPurpose(purpose), SigningOptions.DEFAULT, wait);
+    ToBeSigned bytes =
+        new ToBeSigned(
+            name,
+            purpose,
+            algorithm,
+            read.size(),
+            read.under(algorithm.hashAlgorithm()),
+            read.content());
+    Optional<FileSubject> subject = RawSubject.of(name, algorithm, read.size(), read.digests());
+    return access.sign(
+        key, subject.map(bytes::withSubject).orElse(bytes), SigningOptions.DEFAULT, wait);
   }
 
   /**

@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -52,6 +53,11 @@ public record DocumentDigests(long size, Map<String, Octets> digests, Optional<O
         size,
         digests,
         size <= Wire.MAX_CONTENT ? Optional.of(Octets.of(small.toByteArray())) : Optional.empty());
+  }
+
+  /** Returns the digest under one of the functions that it was read with. */
+  public Octets under(String hash) {
+    return Objects.requireNonNull(digests.get(hash), hash);
   }
 
   /** Returns the hash of bytes in memory. */

@@ -5,9 +5,11 @@ import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.subject.NamedFile;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * The requests that the coordinator has from another machine of this requester, or from an earlier
@@ -61,13 +63,29 @@ record EarlierRequests(RingAccess access) {
     return found;
   }
 
-  /** Returns true if an earlier request asks for what a new one would. */
+  /**
+   * Returns true if an earlier request asks for what a new one would. One from before a ring's
+   * upgrade has no subject, and may have the format in its name.
+   */
   static boolean isSame(SigningRequest earlier, SigningRequest wanted) {
-    return subject(earlier).equals(subject(wanted)) && Notes.resumes(wanted.note(), earlier);
+    boolean sameFile =
+        earlier.subject() == null
+            || wanted.subject() == null
+            || Objects.equals(earlier.subject(), wanted.subject());
+    return sameFile
+        && asked(earlier).equals(asked(wanted))
+        && Notes.resumes(wanted.note(), earlier);
   }
 
-  private static List<Object> subject(SigningRequest r) {
+  private static List<Object> asked(SigningRequest r) {
     return List.of(
-        r.requester(), r.key(), r.purpose(), r.alg(), r.digest(), r.size(), r.name(), r.form());
+        r.requester(),
+        r.key(),
+        r.purpose(),
+        r.alg(),
+        r.digest(),
+        r.size(),
+        NamedFile.plain(r.name()),
+        r.form());
   }
 }

@@ -4,6 +4,7 @@ import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
@@ -13,12 +14,14 @@ import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,6 +43,9 @@ public record PendingFile(Map<String, String> subject, String request, List<Prep
   private static final String TYPE = "countersign-pending";
   private static final String CHECK = "pending";
   private static final int MAX_BYTES = 64 * 1024 * 1024;
+
+  /** An item's {@link FileSubject} is kept in its state, where earlier releases pass over it. */
+  private static final String FILE = "file-subject";
 
   /** Content is stored in pieces, because the JSON reader limits the length of a string. */
   private static final int PIECE = 3 * 1024 * 1024;
@@ -186,6 +192,9 @@ public record PendingFile(Map<String, String> subject, String request, List<Prep
         pieces.add(Base64.getEncoder().encodeToString(piece));
       }
     }
+    Map<String, String> state = new HashMap<>(prepared.state());
+    one.subject()
+        .ifPresent(file -> state.put(FILE, new String(Json.write(file), StandardCharsets.UTF_8)));
     return new Item(
         one.name(),
         one.purpose(),
@@ -193,7 +202,7 @@ public record PendingFile(Map<String, String> subject, String request, List<Prep
         one.size(),
         one.digest().hex(),
         pieces,
-        prepared.state());
+        state);
   }
 
   private static Prepared prepared(Item item) {
@@ -201,15 +210,22 @@ public record PendingFile(Map<String, String> subject, String request, List<Prep
         item.content().isEmpty()
             ? Optional.empty()
             : Optional.of(Octets.of(Base64.getDecoder().decode(String.join("", item.content()))));
-    return new Prepared(
+    ToBeSigned bytes =
         new ToBeSigned(
             item.name(),
             item.purpose(),
             SignatureAlgorithm.fromLabel(item.alg()),
             item.size(),
             Octets.ofHex(item.digest()),
-            content),
-        item.state());
+            content);
+    Map<String, String> state = new HashMap<>(item.state());
+    String file = state.remove(FILE);
+    return new Prepared(
+        file == null
+            ? bytes
+            : bytes.withSubject(
+                Json.read(CHECK, file.getBytes(StandardCharsets.UTF_8), FileSubject.class)),
+        state);
   }
 
   private static FormatException unusable(Path file, String why) {

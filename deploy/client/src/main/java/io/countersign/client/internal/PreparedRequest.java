@@ -5,6 +5,7 @@ import io.countersign.client.FormatException;
 import io.countersign.client.Outcome;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -152,10 +153,17 @@ public record PreparedRequest(
             .put(signature.asBuffer())
             .put(text)
             .array();
+    ToBeSigned bytes =
+        ToBeSigned.of(
+            "trusted comment of " + first.name(), first.purpose(), first.algorithm(), message);
+    FileSubject file = first.subject();
     return access.spec(
         first.key(),
-        ToBeSigned.of(
-            "trusted comment of " + first.name(), first.purpose(), first.algorithm(), message),
+        file == null
+            ? bytes
+            : bytes.withSubject(
+                new FileSubject(
+                    file.name(), file.size(), file.sha256(), file.format(), Prepared.COMMENT_PART)),
         SigningOptions.DEFAULT
             .withValidity(Duration.ofSeconds(first.notAfter() - first.notBefore()))
             .withNote(first.note()));

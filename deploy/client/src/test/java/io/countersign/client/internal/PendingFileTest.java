@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.client.ToBeSigned;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -61,6 +62,22 @@ class PendingFileTest {
       assertThatThrownBy(() -> PendingFile.read(file))
           .hasMessageContaining("delete it to ask again");
     }
+  }
+
+  @Test
+  void aSubjectComesBack() throws IOException {
+    Path file = folder.resolve("a.pending");
+    PendingFile written =
+        of(
+            "jws",
+            bytes(1)
+                .withSubject(
+                    new FileSubject(
+                        "a", 7, "ab".repeat(32), "sshsig", Map.of("namespace", "git"))));
+
+    written.create(file);
+
+    assertThat(PendingFile.read(file)).contains(written);
   }
 
   @Test

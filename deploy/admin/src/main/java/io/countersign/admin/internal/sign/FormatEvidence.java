@@ -49,7 +49,9 @@ record FormatEvidence(String sentence, EvidenceReport report) {
       Map<String, String> parameters)
       throws IOException {
     Ring ring = EvidenceFiles.checked(() -> pin.verify(evidence.records()));
-    if (verifier.format() instanceof WithEvidence format) {
+    if (verifier.format() instanceof WithEvidence format
+        && !(format instanceof RebuiltInput both
+            && !both.signed(document, verifier.signature()).isEmpty())) {
       return ofEnclosed(format, verifier, document, evidence, ring);
     }
     if (!(verifier.format() instanceof RebuiltInput format)) {

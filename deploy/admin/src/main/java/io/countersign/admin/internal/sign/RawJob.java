@@ -7,6 +7,7 @@ import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.key.KeyType;
@@ -35,13 +36,17 @@ public record RawJob(
     boolean needed =
         !KeyType.of(key).signsDigest()
             || !(RequestKind.of(purpose) == RequestKind.DOCUMENT && key.record().signsAnything());
-    return new ToBeSigned(
-        name,
-        purpose,
-        algorithm,
-        read.size(),
-        read.digest(algorithm),
-        read.content().filter(content -> enclose || needed));
+    ToBeSigned bytes =
+        new ToBeSigned(
+            name,
+            purpose,
+            algorithm,
+            read.size(),
+            read.digest(algorithm),
+            read.content().filter(content -> enclose || needed));
+    return RawSubject.of(name, algorithm, read.size(), read.digests())
+        .map(bytes::withSubject)
+        .orElse(bytes);
   }
 
   @Override

@@ -3,13 +3,17 @@ package io.countersign.client.internal.formats;
 import io.countersign.client.FileFormat;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.Terms;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -22,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** The two halves of signing one file in a format. Another process may run the second. */
 public final class FormatSigning {
@@ -33,6 +38,7 @@ public final class FormatSigning {
   private final SignatureFormat format;
   private final FormatOptions options;
   private final Path input;
+  private @Nullable FileDigest digest;
 
   /**
    * @param now the signing time, unless a request is resumed
@@ -84,7 +90,7 @@ public final class FormatSigning {
   /** Returns all that must stay the same between the halves, by names that a message can use. */
   public Map<String, String> subject() throws IOException {
     Map<String, String> subject = new HashMap<>();
-    subject.put("the input", DocumentDigests.hash("SHA-256", input).hex());
+    subject.put("the input", digest().await().under("SHA-256").hex());
     subject.put("--as", format.name());
     subject.put("--key", options.key().name());
     subject.put("--scheme or --hash", options.algorithm().label());
@@ -94,6 +100,13 @@ public final class FormatSigning {
     options.parameters().forEach((name, value) -> subject.put("--" + name, value));
     subject.remove("--" + FormatOptions.TIMESTAMP_URL);
     return subject;
+  }
+
+  private FileDigest digest() {
+    if (digest == null) {
+      digest = FileDigest.start(input);
+    }
+    return digest;
   }
 
   private String fingerprints() {
@@ -114,10 +127,30 @@ public final class FormatSigning {
 
   /** Prepares a signature with another time than the constructor was given. */
   public Prepared prepare(Instant time) throws IOException {
-    Prepared prepared = format.prepare(input, options.at(time));
+    Files.newInputStream(input).close(); // An unreadable file is not reported as a damaged one.
+    FileDigest running = digest();
+    Prepared prepared;
+    try {
+      prepared = format.prepare(input, options.at(time));
+    } catch (Terms.Unusable e) {
+      throw new FormatException(input + " cannot be signed: " + e.getMessage());
+    }
     Map<String, String> state = new HashMap<>(prepared.state());
     state.put(TIME, options.at(time).time().toString());
-    return new Prepared(prepared.toBeSigned(), state);
+    return new Prepared(
+        prepared.toBeSigned().withSubject(describe(running.await(), prepared.parameters())), state);
+  }
+
+  private FileSubject describe(DocumentDigests file, Map<String, String> parameters) {
+    String name = PendingRequests.printable(String.valueOf(input.getFileName()));
+    try {
+      return new FileSubject(
+          name, file.size(), file.under("SHA-256").hex(), format.name(), parameters);
+    } catch (IllegalArgumentException e) {
+      throw new FormatException(
+          "%s cannot be described to approvers (%s): correct the file or the options"
+              .formatted(input, e.getMessage()));
+    }
   }
 
   /**
@@ -131,14 +164,15 @@ public final class FormatSigning {
   }
 
   /**
-   * Writes the result to a file that is not published yet, and verifies it against the input.
+   * Writes the result to a file that is not published yet, and verifies it.
    *
    * @throws FormatException of kind {@code CHANGED} if it does not verify
    */
   public void attach(Prepared prepared, Octets signature, Path staged) throws IOException {
     format.attach(input, options.at(time(prepared)), prepared, signature, staged);
     try {
-      verify(staged);
+      // A signed copy holds what was signed, so the input need not be read again.
+      verify(format.embeds() ? Optional.empty() : Optional.of(input), staged);
     } catch (FormatException e) {
       throw new FormatException(
           FormatException.Kind.CHANGED,
@@ -154,16 +188,16 @@ public final class FormatSigning {
   /** Returns true if the file is a valid signature of the input under the key. */
   public boolean isResult(Path file) throws IOException {
     try {
-      verify(file);
+      verify(Optional.of(input), file);
       return true;
     } catch (FormatException e) {
       return false;
     }
   }
 
-  private void verify(Path file) throws IOException {
+  private void verify(Optional<Path> document, Path file) throws IOException {
     FormatVerifier.named(format.name(), file)
-        .verify(Optional.of(input), options.key().publicKey(), options.parameters());
+        .verify(document, options.key().publicKey(), options.parameters());
   }
 
   private static Instant time(Prepared prepared) {

@@ -98,22 +98,26 @@ final class Signings {
   static Optional<String> approversFinding(Prepared prepared, boolean enclosed, Path document)
       throws IOException {
     ToBeSigned bytes = prepared.toBeSigned();
-    SigningRequest request =
-        new SigningRequest(
-            1,
-            "main",
-            bytes.purpose(),
-            bytes.algorithm().label(),
-            "any",
-            bytes.digest().hex(),
-            bytes.size(),
-            bytes.name(),
-            enclosed ? "content" : "digest",
-            "ci",
-            1,
-            2,
-            "00".repeat(16));
-    return SigningInputs.formatOf(request, bytes.content().filter(all -> enclosed), document);
+    return SigningInputs.formatOf(
+        request(bytes, enclosed), bytes.content().filter(all -> enclosed), document);
+  }
+
+  /** Returns a request without a subject. */
+  static SigningRequest request(ToBeSigned bytes, boolean enclosed) {
+    return new SigningRequest(
+        1,
+        "main",
+        bytes.purpose(),
+        bytes.algorithm().label(),
+        "any",
+        bytes.digest().hex(),
+        bytes.size(),
+        bytes.name(),
+        enclosed ? "content" : "digest",
+        "ci",
+        1,
+        2,
+        "00".repeat(16));
   }
 
   static void rejects(FormatException.Kind kind, String words, ThrowingCallable call) {

@@ -19,6 +19,7 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.formats.FormatSigning;
+import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -248,7 +249,7 @@ public final class SignCommand implements PlainCommand {
     Document read =
         digest.isGiven()
             ? digest.document(algorithm).orElseThrow()
-            : source.read(List.of(algorithm.hashAlgorithm()));
+            : source.read(RawSubject.hashes(algorithm));
     ToBeSigned document =
         RawJob.toBeSigned(keySet, name(source), read, algorithm, files.size() < 2);
     return new RawJob(session, key, source.argument(), document, target);
@@ -289,11 +290,13 @@ public final class SignCommand implements PlainCommand {
       Ring.KeySet keySet = chooseKey(session);
       algorithm = fitted(algorithm, keySet);
       Document document =
-          byDigest.isPresent() ? byDigest.get() : source.read(List.of(algorithm.hashAlgorithm()));
+          byDigest.isPresent() ? byDigest.get() : source.read(RawSubject.hashes(algorithm));
       PendingRequests.Spec spec =
           RequestSpecs.of(
                   document, name(source), keySet, algorithm, signing.mode(), signing.validity())
-              .withNote(signing.note());
+              .withNote(signing.note())
+              .withSubject(
+                  RawSubject.of(name(source), algorithm, document.size(), document.digests()));
       Reply outcome =
           new RawSigning(session, spec, target, evidence.later()).run(request.waitTime());
       return Outcomes.report(

@@ -1,0 +1,53 @@
+package io.countersign.client.internal.formats;
+
+import io.countersign.client.internal.DocumentDigests;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** A file's size and SHA-256, which a second thread finds while a format reads the same file. */
+final class FileDigest {
+  private final CompletableFuture<DocumentDigests> result;
+
+  private FileDigest(CompletableFuture<DocumentDigests> result) {
+    this.result = result;
+  }
+
+  static FileDigest start(Path file) {
+    return new FileDigest(
+        CompletableFuture.supplyAsync(
+            () -> read(file),
+            task -> {
+              Thread thread = new Thread(task, "file-digest");
+              thread.setDaemon(true);
+              thread.start();
+            }));
+  }
+
+  private static DocumentDigests read(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      DocumentDigests read = DocumentDigests.read(in, List.of("SHA-256"));
+      return new DocumentDigests(read.size(), read.digests(), Optional.empty());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  DocumentDigests await() throws IOException {
+    try {
+      return result.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof UncheckedIOException unread) {
+        throw Objects.requireNonNull(unread.getCause());
+      }
+      throw e;
+    }
+  }
+}
