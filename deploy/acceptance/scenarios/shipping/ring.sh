@@ -8,20 +8,22 @@ machines='threshold = 2, quorum = 2, agents = [ agents-amber, agents-basalt, age
 cat >keys.conf <<END
 version = 2, ring = local, lead = basalt
 keys = [
-  { name = release, purpose = document, bits = 2048, threshold = 2, quorum = 2, agents = [ pia, ravi ], owner-consent = false, unlock = request }
+  { name = release, purpose = document, bits = 2048, threshold = 2, quorum = 2, agents = [ pia, ravi ] }
   { name = built, purpose = document, bits = 2048, $machines }
   { name = tsa, purposes = [ timestamp, csr ], bits = 2048, $machines }
   { name = ed, purpose = document, type = ed25519, $machines }
 ]
 END
 must cs key add keys.conf --wait "$limit"
+share_connection
+finished key settings release --unlock request --yes
 
 # The scenario's end stops each process that names its directory.
 ln -s "$web/mock-issuer.js" "$work"
 node "$work/mock-issuer.js" 4b825dc642cb6eb9a060e54bf8d69288fbee4904 v1.0 >issuer.url 2>"$work/logs/issuer.log" 3>&- &
 eventually test -s issuer.url
 remember "issuer=$(cat issuer.url)"
-must cs member add-requester pipeline --key main,ed,built,release --oidc-issuer "$issuer" --oidc-claim ref_protected=true --yes --wait "$limit"
+finished member add-requester pipeline --key main,ed,built,release --oidc-issuer "$issuer" --oidc-claim ref_protected=true --yes
 share_connection
 
 for key in main ed built tsa release; do must cs key public $key -o "$work/$key.pem"; done
