@@ -1,6 +1,7 @@
 package io.countersign.coordinator.internal.event;
 
 import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.internal.request.Refusals;
 import io.countersign.protocol.log.LogEntry;
@@ -9,6 +10,7 @@ import io.countersign.protocol.offline.Release;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -140,12 +142,20 @@ public final class AuditEntries {
   }
 
   private static Map<String, Object> accepted(ResolvedRequest resolved) {
-    return Map.of(
-        "key", resolved.key().name(),
-        "purpose", resolved.request().purpose(),
-        "requester", resolved.request().requester(),
-        "digest", resolved.request().digest(),
-        "notAfter", resolved.request().notAfter());
+    Map<String, Object> fields =
+        new HashMap<>(
+            Map.of(
+                "key", resolved.key().name(),
+                "purpose", resolved.request().purpose(),
+                "requester", resolved.request().requester(),
+                "digest", resolved.request().digest(),
+                "notAfter", resolved.request().notAfter()));
+    FileSubject file = resolved.request().subject();
+    if (file != null) {
+      fields.putAll(
+          Map.of("file", file.name(), "fileSize", file.size(), "fileSha256", file.sha256()));
+    }
+    return fields;
   }
 
   private static Map<String, Object> dissented(RequestEvent.Dissented event) {

@@ -14,6 +14,8 @@ import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +59,23 @@ final class Entries {
         mandate.map(one -> one.id().hex()).orElse(""),
         approvals(events),
         refusals(events),
-        last instanceof RequestEvent.Failed failed ? failed.reason() : "");
+        last instanceof RequestEvent.Failed failed ? failed.reason() : "",
+        null,
+        NamedFile.stated(request).orElse(null));
+  }
+
+  /** Returns the files of a batch, and none for any other request. */
+  static List<NamedFile> listed(List<RequestEvent> events) {
+    SignedRequest signed =
+        parsed(all(events, RequestEvent.Accepted.class).toList().get(0).signedRequest());
+    return content(events).filter(any -> Mandate.isMandate(signed.request())).stream()
+        .flatMap(list -> Mandate.of(signed, list).entries().stream())
+        .flatMap(entry -> NamedFile.of(entry).stream())
+        .toList();
+  }
+
+  static Optional<Octets> content(List<RequestEvent> events) {
+    return all(events, RequestEvent.Accepted.class).findFirst().map(RequestEvent.Accepted::content);
   }
 
   /** Returns the time of an event that ends a request, or 0 for any other. */

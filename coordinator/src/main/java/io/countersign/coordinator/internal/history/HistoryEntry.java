@@ -1,9 +1,13 @@
 package io.countersign.coordinator.internal.history;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.coordinator.RequestView;
+import io.countersign.protocol.evidence.internal.form.MayLack;
+import io.countersign.protocol.internal.subject.NamedFile;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One request as an auditor lists it. Times are seconds since 1970.
@@ -15,7 +19,10 @@ import java.util.stream.Stream;
  * @param under the id of the batch or grant that it uses, or empty
  * @param approvals those that were stored and not withdrawn
  * @param reason why it failed, or empty
+ * @param title what a list calls it. It is not stored, and coordinators before 0.5.0 send none
+ * @param file stored only if the request has a subject
  */
+@MayLack({"title", "file"})
 public record HistoryEntry(
     String id,
     String state,
@@ -33,7 +40,9 @@ public record HistoryEntry(
     String under,
     List<Decision> approvals,
     List<Decision> refusals,
-    String reason) {
+    String reason,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String title,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable NamedFile file) {
 
   /**
    * An approval or refusal.
@@ -46,6 +55,36 @@ public record HistoryEntry(
     public String who() {
       return by.isEmpty() ? name : String.join(" and ", by) + " for " + name;
     }
+  }
+
+  /** Returns a copy in which a missing title and file are derived from the name. */
+  public HistoryEntry shown() {
+    return with(
+        title != null ? title : NamedFile.plain(name),
+        file != null ? file : NamedFile.of(purpose, name, size, digest).orElse(null));
+  }
+
+  HistoryEntry with(@Nullable String otherTitle, @Nullable NamedFile otherFile) {
+    return new HistoryEntry(
+        id,
+        state,
+        accepted,
+        ended,
+        key,
+        purpose,
+        algorithm,
+        requester,
+        name,
+        size,
+        digest,
+        note,
+        job,
+        under,
+        approvals,
+        refusals,
+        reason,
+        otherTitle,
+        otherFile);
   }
 
   /** Returns the time by which it is filtered: its end, or its acceptance while it is open. */
@@ -62,6 +101,9 @@ public record HistoryEntry(
   Stream<String> texts() {
     return Stream.of(
             Stream.of(name, note, reason),
+            Stream.ofNullable(title),
+            Stream.ofNullable(file).map(NamedFile::name),
+            Stream.ofNullable(file).flatMap(one -> one.parameters().values().stream()),
             job.values().stream(),
             Stream.concat(approvals.stream(), refusals.stream()).map(Decision::text))
         .flatMap(texts -> texts);
@@ -69,6 +111,7 @@ public record HistoryEntry(
 
   /** Returns the hashes that are found by their start. */
   Stream<String> hashes() {
-    return Stream.of(id, digest, under).filter(hash -> !hash.isEmpty());
+    return Stream.of(id, digest, under, file == null ? "" : file.sha256())
+        .filter(hash -> !hash.isEmpty());
   }
 }

@@ -7,7 +7,11 @@ import io.countersign.coordinator.internal.retention.ArchiveBatch;
 import io.countersign.coordinator.journal.JournalArchive;
 import io.countersign.coordinator.journal.internal.EventSource;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -43,6 +47,27 @@ final class HistoryIndexer {
 
   HistoryStore store() {
     return store;
+  }
+
+  ChangeTitles titles() {
+    return sources.titles();
+  }
+
+  /** Adds the title and the file, as an answer has them. */
+  HistoryEntry shown(HistoryEntry entry) {
+    if (!entry.key().equals(RingRecord.SWA)
+        || RequestKind.of(entry.purpose()) != RequestKind.ADMIN) {
+      return entry.shown();
+    }
+    return entry.with(titles().of(entry, () -> content(entry.id())).orElse(entry.name()), null);
+  }
+
+  private Optional<Octets> content(String id) {
+    try {
+      return Entries.content(inJournal(id));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /**

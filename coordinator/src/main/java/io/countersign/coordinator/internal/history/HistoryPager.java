@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.history;
 
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.protocol.internal.subject.NamedFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,7 +25,12 @@ public final class HistoryPager {
   /** The entries of open requests, each valid as long as its view is the same. */
   private final Map<String, Open> open = new HashMap<>();
 
-  private record Open(RequestView view, HistoryEntry entry) {}
+  private record Open(RequestView view, HistoryEntry entry, List<NamedFile> listed) {
+    /** The entries of a batch become requests only after its approval. */
+    boolean listsMatch(Call call) {
+      return listed.stream().anyMatch(file -> call.matches(entry.with(null, file)));
+    }
+  }
 
   /** The requests that a caller may see. */
   public static final class Sight {
@@ -94,7 +100,7 @@ public final class HistoryPager {
         waiting = waiting.stream().filter(view -> follows(view, time, id)).toList();
       } else {
         Optional<HistoryStore.Row> last =
-            store.find(id, time, time).filter(row -> call.matches(row.entry()));
+            store.find(id, time, time).filter(row -> call.matches(history.shown(row.entry())));
         if (last.isEmpty()) {
           return Optional.empty();
         }
@@ -107,8 +113,12 @@ public final class HistoryPager {
     terms.addAll(call.sight().terms);
     var search = new HistoryStore.Search(terms, call.query().since(), call.query().until());
     store
-        .before(top, search, call::matches, call.limit() + 1 - found.size())
-        .forEach(row -> found.add(row.entry()));
+        .before(
+            top,
+            search,
+            entry -> call.matches(history.shown(entry)),
+            call.limit() + 1 - found.size())
+        .forEach(row -> found.add(history.shown(row.entry())));
     return Optional.of(
         found.size() > call.limit()
             ? new HistoryPage(found.subList(0, call.limit()), cursor(found.get(call.limit() - 1)))
@@ -132,7 +142,10 @@ public final class HistoryPager {
         break;
       }
       if (call.sight().sees.test(view.key(), view.requester()) && call.query().admits(view)) {
-        Optional<HistoryEntry> entry = entry(history, view).filter(call::matches);
+        Optional<HistoryEntry> entry =
+            entry(history, view)
+                .filter(one -> call.matches(history.shown(one.entry())) || one.listsMatch(call))
+                .map(one -> history.shown(one.entry()));
         // If it has just ended, the store may have it already.
         if (entry.isPresent()
             && history.store().find(view.id(), view.accepted(), Long.MAX_VALUE).isEmpty()) {
@@ -143,8 +156,7 @@ public final class HistoryPager {
     return found;
   }
 
-  private Optional<HistoryEntry> entry(HistoryIndexer history, RequestView view)
-      throws IOException {
+  private Optional<Open> entry(HistoryIndexer history, RequestView view) throws IOException {
     Open known = open.get(view.id());
     if (known == null || !known.view().equals(view)) {
       // As of the view: an ending that came since then belongs to the store.
@@ -153,9 +165,11 @@ public final class HistoryPager {
       if (events.isEmpty()) {
         return Optional.empty();
       }
-      known = new Open(view, HistoryIndexer.entry(view.id(), events, view.state()));
+      known =
+          new Open(
+              view, HistoryIndexer.entry(view.id(), events, view.state()), Entries.listed(events));
       open.put(view.id(), known);
     }
-    return Optional.of(known.entry());
+    return Optional.of(known);
   }
 }

@@ -93,6 +93,10 @@ public final class HistoryQuery {
         .collect(Collectors.joining("&"));
   }
 
+  boolean hasWords() {
+    return !words.isEmpty();
+  }
+
   long since() {
     return since;
   }

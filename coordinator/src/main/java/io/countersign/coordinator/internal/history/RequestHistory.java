@@ -13,14 +13,17 @@ import io.countersign.coordinator.journal.FileJournalStore;
 import io.countersign.coordinator.journal.internal.EventSource;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +63,11 @@ public final class RequestHistory implements Extension {
    * @param shared true if the journal is a database. An embedded one from before counts as an
    *     archive
    */
-  public record Sources(Path folder, EventSource journal, boolean shared) {
+  public record Sources(Path folder, EventSource journal, boolean shared, ChangeTitles titles) {
+    public Sources(Path folder, EventSource journal, boolean shared) {
+      this(folder, journal, shared, ChangeTitles.NONE);
+    }
+
     boolean isArchive(String name) {
       return ArchiveBatch.isArchive(name) || (shared && name.equals(FileJournalStore.NAME));
     }
@@ -113,7 +120,14 @@ public final class RequestHistory implements Extension {
    */
   public CompletionStage<Optional<HistoryPage>> page(
       String caller, List<RequestView> views, HistoryPager.Call call) {
-    return ask(caller, current -> pager.page(current, views, call));
+    return ask(
+        caller,
+        current -> {
+          if (!current.titles().catchUp(turn()) && call.query().hasWords()) {
+            throw new Unavailable("the ring's changes are being indexed: try again in a moment");
+          }
+          return pager.page(current, views, call);
+        });
   }
 
   /**
@@ -168,7 +182,8 @@ public final class RequestHistory implements Extension {
           Optional<HistoryStore.Row> row = current.store().find(id, 0, Long.MAX_VALUE);
           return row.isEmpty()
               ? Optional.empty()
-              : Optional.of(new Ended(row.get().entry(), current.ofEnded(row.get().entry())));
+              : Optional.of(
+                  new Ended(current.shown(row.get().entry()), current.ofEnded(row.get().entry())));
         });
   }
 
@@ -217,13 +232,15 @@ public final class RequestHistory implements Extension {
       return work.on(current);
     } catch (IOException e) {
       throw new Unavailable(failed(e));
+    } catch (UncheckedIOException e) {
+      throw new Unavailable(failed(Objects.requireNonNull(e.getCause())));
     }
   }
 
   /** Works in turns, so that calls get their answer meanwhile. */
   private synchronized void keepUp() {
     try {
-      if (!stopped && !catchUp(opened())) {
+      if (!stopped && !(catchUp(opened()) && opened().titles().catchUp(turn()))) {
         thread.execute(this::keepUp);
       }
     } catch (IOException e) {
@@ -231,9 +248,13 @@ public final class RequestHistory implements Extension {
     }
   }
 
-  private boolean catchUp(HistoryIndexer current) throws IOException {
+  private static BooleanSupplier turn() {
     long end = System.nanoTime() + TURN.toNanos();
-    boolean done = current.catchUp(() -> System.nanoTime() - end < 0);
+    return () -> System.nanoTime() - end < 0;
+  }
+
+  private boolean catchUp(HistoryIndexer current) throws IOException {
+    boolean done = current.catchUp(turn());
     List<String> read = current.store().checkpoint().archives();
     archivesRead = read;
     if (!read.isEmpty()) {

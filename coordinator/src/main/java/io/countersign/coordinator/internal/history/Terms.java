@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.history;
 
+import io.countersign.protocol.evidence.RingRecord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -55,6 +56,8 @@ final class Terms {
     IntStream.Builder bits = IntStream.builder();
     grams(word, Math.min(GRAM, word.length()), bits);
     List<int[]> alternatives = new ArrayList<>(List.of(bits.build().toArray()));
+    // The titles of the ring's changes are not in the index.
+    alternatives.addAll(field("key", List.of(RingRecord.SWA)).alternatives());
     if (isHashPrefix(word)) {
       alternatives.addAll(hash(word).alternatives());
     }

@@ -49,7 +49,9 @@ class HistoryStoreTest {
         "",
         List.of(new Decision("ada", n % 11 == 0 ? List.of("ben") : List.of(), "")),
         List.of(),
-        "");
+        "",
+        null,
+        null);
   }
 
   private HistoryStore filled(int count) throws IOException {

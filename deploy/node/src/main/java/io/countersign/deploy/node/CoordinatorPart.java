@@ -41,6 +41,7 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.notify.internal.ApproverNotifier;
+import io.countersign.deploy.review.internal.RecordTitles;
 import io.countersign.deploy.systemd.internal.Readiness;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
@@ -200,7 +201,12 @@ final class CoordinatorPart implements NodePart {
             .map(shared -> new SharedJournal(shared).source())
             .orElseGet(() -> SyncedJournal.get(system).file().source());
     RequestHistory.get(system)
-        .follow(new RequestHistory.Sources(config.journal(), journal, database.isPresent()));
+        .follow(
+            new RequestHistory.Sources(
+                config.journal(),
+                journal,
+                database.isPresent(),
+                new RecordTitles(keys.ring(), keys.records())));
     CaService.get(system).upkeep().index(keys.ring());
     CaService.get(system)
         .upkeep()

@@ -10,6 +10,7 @@ import io.countersign.coordinator.internal.history.HistoryQuery;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.internal.subject.NamedFile;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -76,15 +77,18 @@ public record RequestSearch(HistoryQuery query, long most, String after, Listene
   }
 
   /** Returns an entry as text. */
-  public static List<String> lines(HistoryEntry entry) {
+  public static List<String> lines(HistoryEntry received) {
+    HistoryEntry entry = received.shown();
     List<String> lines = new ArrayList<>();
     lines.add(
         "%s  %s  %s".formatted(entry.id(), Instant.ofEpochSecond(entry.time()), entry.state()));
     add(
         lines,
         "document",
-        "%s, key %s, asked by %s".formatted(entry.name(), entry.key(), entry.requester()));
+        "%s, key %s, asked by %s".formatted(entry.title(), entry.key(), entry.requester()));
     add(lines, "digest", entry.digest());
+    NamedFile file = entry.file();
+    add(lines, "file", file == null || file.format().isEmpty() ? "" : file.text());
     add(lines, "note", entry.note());
     add(lines, "CI job", JobRequests.line(new TreeMap<>(entry.job())));
     add(lines, "under", entry.under());

@@ -1,16 +1,20 @@
 package io.countersign.deploy.notify.internal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.deploy.config.NotifyConfig;
 import io.countersign.deploy.review.internal.Headline;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.MayLack;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.internal.subject.NamedFile;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A notification about a request: the body of a webhook post, and the source of a mail or chat
@@ -32,7 +36,9 @@ import java.util.TreeMap;
  * @param links the request's address in each person's web console
  * @param refusedBy who refused, and for whom; otherwise empty
  * @param reason their words, or why the request ended unsigned; otherwise empty
+ * @param file as the requester names it; absent if the request is not made from one
  */
+@MayLack("file")
 public record Notice(
     int v,
     String event,
@@ -49,7 +55,8 @@ public record Notice(
     Map<String, String> job,
     Map<String, String> links,
     String refusedBy,
-    String reason) {
+    String reason,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable NamedFile file) {
 
   static final String WAITING = "request.waiting";
   static final String REMINDER = "request.reminder";
@@ -85,7 +92,8 @@ public record Notice(
         Map.of(),
         links,
         "",
-        "");
+        "",
+        null);
   }
 
   static Notice of(
@@ -115,6 +123,7 @@ public record Notice(
         JobRequests.facts(signed),
         links,
         refusedBy,
-        reason);
+        reason,
+        NamedFile.of(request).orElse(null));
   }
 }

@@ -1,6 +1,7 @@
 package io.countersign.deploy.notify.internal;
 
 import io.countersign.protocol.evidence.internal.form.Remarks;
+import io.countersign.protocol.internal.subject.NamedFile;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,13 @@ final class NoticeText {
     lines.add(
         "%s asks, for key %s of ring %s."
             .formatted(notice.requester(), notice.key(), notice.ring()));
+    NamedFile file = notice.file();
+    if (file != null && !file.facts().isEmpty()) {
+      lines.add(
+          file.format().isEmpty()
+              ? "To be signed: " + file.facts() + "."
+              : "The requester names the file " + file.text() + ".");
+    }
     if (!notice.note().isEmpty()) {
       lines.add(notice.requester() + " says: " + Remarks.quoted(notice.note()));
     }

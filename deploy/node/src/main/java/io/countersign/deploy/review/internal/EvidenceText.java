@@ -4,6 +4,7 @@ import io.countersign.coordinator.internal.survival.AcceptedLoss;
 import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Findings;
@@ -29,7 +30,13 @@ public final class EvidenceText {
     }
     lines.add(
         "asked for by %s, as '%s': request %s"
-            .formatted(found.request().requester(), found.request().name(), found.requestId()));
+            .formatted(
+                found.request().requester(),
+                NamedFile.plain(found.request().name()),
+                found.requestId()));
+    NamedFile.of(found.request())
+        .filter(file -> !file.format().isEmpty())
+        .ifPresent(file -> lines.add("the requester names the file " + file.text()));
     if (!report.job().isEmpty()) {
       lines.add("CI job: " + JobRequests.line(report.job()));
     }

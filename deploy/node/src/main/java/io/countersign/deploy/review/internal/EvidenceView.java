@@ -1,6 +1,7 @@
 package io.countersign.deploy.review.internal;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Findings;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param record number of the configuration record that was current at signing time
  * @param genesis SHA-256 of configuration record 0, in hex
  * @param request id of the request, in hex
+ * @param file as the requester names it; absent if the request is not made from one
  * @param note the requester's note; absent if none
  * @param job the CI job that asked; absent if none
  * @param released release time of the signature in epoch seconds, by the clock of {@code
@@ -28,6 +30,7 @@ public record EvidenceView(
     String request,
     String requester,
     String name,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable NamedFile file,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) String note,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> job,
     String key,
@@ -85,6 +88,7 @@ public record EvidenceView(
         found.requestId().hex(),
         found.request().requester(),
         found.request().name(),
+        NamedFile.of(found.request()).orElse(null),
         found.request().note(),
         report.job(),
         found.request().key(),

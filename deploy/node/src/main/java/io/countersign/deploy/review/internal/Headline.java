@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ public record Headline(String kind, String sentence) {
 
   /** Returns what the request says without its content. */
   public static Headline of(SigningRequest request) {
-    String sign = "sign " + name(request.name());
+    String sign = "sign " + name(NamedFile.plain(request.name()));
     String key = KeyNames.of(request.key());
     return switch (RequestKind.of(request)) {
       case DOCUMENT, CMS -> new Headline(DOCUMENT, sign);

@@ -18,6 +18,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.testing.MockIssuer;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
@@ -314,7 +315,8 @@ class ApproverNotifierTest {
                   Map.of(),
                   Map.of("bo", "http://localhost:8080/#/request/" + ID + "/desk"),
                   "",
-                  ""));
+                  "",
+                  new NamedFile("Größe %s.txt", 5, "ab".repeat(32), "", Map.of())));
 
       try (var standby =
           new ApproverNotifier(directory.resolve("standby"), "harbour", CLOCK, List.of())) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import io.countersign.deploy.config.NotifyConfig;
+import io.countersign.protocol.internal.subject.NamedFile;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -46,7 +47,8 @@ class ChatMessageTest {
         Map.of("repository", "acme/app", "branch", text + "\n@here", "commit", "c0ffee"),
         links,
         "",
-        "");
+        "",
+        new NamedFile(text, 7, "cd".repeat(32), "rpm", Map.of()));
   }
 
   private JsonNode posted(String chat) throws Exception {
@@ -113,7 +115,8 @@ class ChatMessageTest {
               Map.of(),
               Map.of(),
               "bo",
-              "wrong tag " + MARKUP);
+              "wrong tag " + MARKUP,
+              null);
       assertThat(posted(chat, refusal).toString())
           .contains("wrong tag")
           .doesNotContain("a.example", chat.equals("teams") ? "{{" : "<");

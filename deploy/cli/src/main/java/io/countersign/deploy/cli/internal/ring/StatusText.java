@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -172,7 +173,7 @@ final class StatusText {
     return "%s  %s  %s  key %s  %s: %s"
         .formatted(
             request.id().substring(0, Math.min(16, request.id().length())),
-            request.name(),
+            NamedFile.plain(request.name()),
             request.mode(),
             request.key(),
             request.state(),

@@ -1,0 +1,27 @@
+package io.countersign.coordinator.internal.history;
+
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/**
+ * The source of the sentences that say what changes of the ring do. They come from the records and
+ * are not stored, so entries of earlier releases have them too. One thread calls it at a time.
+ */
+public interface ChangeTitles {
+  ChangeTitles NONE = new ChangeTitles() {};
+
+  /** Reads new records while there is time, and returns true if none is left. */
+  default boolean catchUp(BooleanSupplier hasTime) {
+    return true;
+  }
+
+  /**
+   * @param entry of a request for a record
+   * @param content reads the proposed record from the journal
+   */
+  default Optional<String> of(HistoryEntry entry, Supplier<Optional<Octets>> content) {
+    return Optional.empty();
+  }
+}
