@@ -1,6 +1,9 @@
 package io.countersign.protocol.evidence;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.evidence.internal.request.Grant;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
@@ -15,19 +18,37 @@ import java.util.Optional;
  * @param names patterns for the document's name, in which {@code *} stands for any text
  * @param perHour the most requests that the machine approves under this rule in any hour; 0 for no
  *     limit
+ * @param rebuilt true if the machine approves a file for the rule's keys only once its own site has
+ *     built it. That holds under its other rules too, and it approves no grant of those keys
  */
 public record MachineRule(
     List<String> requesters,
     List<String> keys,
     List<String> purposes,
     List<String> names,
-    int perHour) {
+    int perHour,
+    @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean rebuilt) {
 
   public MachineRule {
     requesters = List.copyOf(requesters);
     keys = List.copyOf(keys);
     purposes = List.copyOf(purposes);
     names = List.copyOf(names);
+  }
+
+  /** Creates a rule that asks for no build. */
+  public MachineRule(
+      List<String> requesters,
+      List<String> keys,
+      List<String> purposes,
+      List<String> names,
+      int perHour) {
+    this(requesters, keys, purposes, names, perHour, false);
+  }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  static MachineRule of(RuleForm form) {
+    return form.rule();
   }
 
   /** Returns true if the request matches. The hourly limit is for the machine to count. */
@@ -42,6 +63,9 @@ public record MachineRule(
     }
     if (!allowsKey(request.key())) {
       return Optional.of("key " + request.key());
+    }
+    if (rebuilt && !Rebuilders.covers(RequestKind.of(request))) {
+      return Optional.of("purpose " + request.purpose() + ", which no build can confirm");
     }
     return switch (RequestKind.of(request).approvers()) {
       case ORDINARY, WITH_OWN_CARD -> documentMismatch(request, true);

@@ -1,7 +1,9 @@
 package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.access.PolicyForm;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,9 @@ final class PolicyRules {
     if (!problems.isEmpty()) {
       throw problems.get(0);
     }
+    require(
+        Feature.REBUILDERS.in(ring.formatVersion) || !Rebuilders.areIn(ring.policy),
+        "a rule with 'rebuilt' needs records of version 5: run 'countersign ring upgrade' first");
     Map<String, List<String>> purposes =
         ring.policy.limits().stream()
             .map(AccessPolicy.Limits::name)

@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.request.CardRequests;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -154,7 +155,8 @@ final class Widening {
 
   /**
    * Only dropping the last rules for the key is sure to narrow: without an earlier rule, requests
-   * would pass to a later one with another hourly limit.
+   * would pass to a later one with another hourly limit. A rule that demands a build binds the
+   * earlier ones too.
    */
   private boolean hasWiderRules(String machine) {
     if (after.policy().machine(machine).isEmpty()) {
@@ -167,7 +169,11 @@ final class Widening {
     }
     List<MachineRule> was = rules(before, machine);
     List<MachineRule> is = rules(after, machine);
-    return is.size() > was.size() || !is.equals(was.subList(0, is.size()));
+    return is.size() > was.size()
+        || !is.equals(was.subList(0, is.size()))
+        || (!is.isEmpty()
+            && Rebuilders.isOne(before.policy(), machine, key)
+            && !Rebuilders.isOne(after.policy(), machine, key));
   }
 
   /** Returns a machine's rules for the key, without their other keys. */
@@ -177,7 +183,13 @@ final class Widening {
         .filter(rule -> rule.allowsKey(key))
         .map(
             r ->
-                new MachineRule(r.requesters(), List.of(key), r.purposes(), r.names(), r.perHour()))
+                new MachineRule(
+                    r.requesters(),
+                    List.of(key),
+                    r.purposes(),
+                    r.names(),
+                    r.perHour(),
+                    r.rebuilt()))
         .toList();
   }
 

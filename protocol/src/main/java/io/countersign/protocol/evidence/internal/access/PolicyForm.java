@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.request.Grant;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -118,6 +119,12 @@ public final class PolicyForm {
       require(rule.names().size() <= MAX_LIST, whose + " has more than " + MAX_LIST + " patterns");
       rule.names().forEach(pattern -> text("a pattern in " + whose, pattern, MAX_PATTERN));
       require(rule.perHour() >= 0, whose + " has a negative hourly limit");
+      require(
+          !rule.rebuilt()
+              || (Rebuilders.PURPOSES.containsAll(rule.purposes())
+                  && !rule.allowsKey(RingRecord.SWA)),
+          whose
+              + " has 'rebuilt', so it may name only the purposes document, cms and jws, and not the key swa");
     }
   }
 

@@ -56,6 +56,8 @@ public enum Feature {
   /** By default, CI tokens are bound to their job, and a majority of the sites signs. */
   SAFE_DEFAULTS(5),
 
+  /** A machine's rule can demand its own site's build. */
+  REBUILDERS(5),
   /** An administrator's card proposes a change, with no requester. */
   CARD_PROPOSALS(5),
 

@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.internal.change.LocalChange;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.limits.Bound;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import java.time.Instant;
@@ -191,6 +192,10 @@ public record Quorum(
         && Bound.ACME.in(policy.limits(request.key())).isPresent()) {
       return objection(
           "approval:rule", " is a machine, and validates each certificate of an ACME key itself");
+    }
+    if (RequestKind.of(request) == RequestKind.GRANT
+        && Rebuilders.isOne(policy, agent.name(), request.key())) {
+      return objection("approval:rule", " approves only what its site has built, and so no grant");
     }
     Optional<AccessPolicy.Machine> machine = policy.machine(agent.name());
     if (machine.isPresent() && machine.get().rules().stream().noneMatch(this::allows)) {
