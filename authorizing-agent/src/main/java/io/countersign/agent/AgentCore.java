@@ -1,5 +1,6 @@
 package io.countersign.agent;
 
+import io.countersign.agent.internal.Builds;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -28,6 +29,7 @@ import java.util.Set;
  *             hourly limit       -> Declined temporarily, agent:rate
  *             policy refuses     -> Declined, agent:policy
  *             policy defers      -> no answer; from record version 3, Declined temporarily
+ *             no matching build  -> Declined temporarily, if a rule demands one
  *             too many pending   -> Declined temporarily
  *             policy approves    -> have the card sign
  * CardSigned                     -> append to the audit log; still in progress
@@ -45,13 +47,19 @@ final class AgentCore {
   private final Ring ring;
   private final ApprovalPolicy policy;
   private final AgentLimits limits;
+  private final Builds builds;
 
   AgentCore(Ring ring, Ring.Agent agent, ApprovalPolicy policy, AgentLimits limits) {
+    this(ring, agent, policy, limits, Builds.NONE);
+  }
+
+  AgentCore(Ring ring, Ring.Agent agent, ApprovalPolicy policy, AgentLimits limits, Builds builds) {
     this.agent = agent.name();
     this.serial = agent.serial();
     this.ring = ring;
     this.policy = policy;
     this.limits = limits;
+    this.builds = builds;
   }
 
   Step step(AgentMemory memory, Input input) {
@@ -92,8 +100,16 @@ final class AgentCore {
           check.isVersion2() ? Optional.of(check.after(request, asked.chain())) : Optional.empty();
       HourlyCount counted =
           memory.counted().with(ask.request(), check.charges(request), check.rules(), asked.now());
-      Effect.SignWithCard sign = new Effect.SignWithCard(ask.request(), approval, after);
-      return applyDecision(memory, asked, sign, counted, decide(request));
+      ApprovalPolicy.Decision decision = decide(request);
+      BuildCheck build = BuildCheck.of(request);
+      Optional<Refusal> unbuilt =
+          decision instanceof ApprovalPolicy.Approve ? build.objection(builds) : Optional.empty();
+      if (unbuilt.isPresent()) {
+        return awaitBuild(memory, asked, unbuilt.get());
+      }
+      Effect.SignWithCard sign =
+          new Effect.SignWithCard(ask.request(), approval, after, build.comment());
+      return applyDecision(memory, asked, sign, counted, decision);
     } catch (EvidenceException failed) {
       return declined(memory, asked, Refusals.of(ask, failed));
     } catch (RuntimeException lastResort) {
@@ -112,6 +128,13 @@ final class AgentCore {
           "the policy of " + agent + " judges single documents only", /* permanent= */ true);
     }
     return decision;
+  }
+
+  private static Step awaitBuild(AgentMemory memory, Input.Asked asked, Refusal why) {
+    Declined forNow = Refusals.declined(asked.ask(), false, why);
+    return BuildCheck.isLogged(why)
+        ? declined(memory, asked, forNow)
+        : answer(memory, asked.from(), forNow);
   }
 
   private static Step declined(AgentMemory memory, Input.Asked asked, Declined declined) {

@@ -7,6 +7,7 @@ import akka.actor.typed.PostStop;
 import akka.actor.typed.javadsl.ActorContext;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.countersign.agent.internal.Builds;
 import io.countersign.agent.internal.Validator;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
@@ -74,6 +75,7 @@ public final class AgentNode {
 
   private final ValidatorPool validators;
   private final Supplier<List<String>> kept;
+  private final Builds builds;
   private HeadWitness heads;
 
   /** The node's messages. Only {@link FromWire} comes from the network. */
@@ -122,8 +124,10 @@ public final class AgentNode {
       NodeEndpoint endpoint,
       InboundBudget inbound,
       Validator validator,
-      Supplier<List<String>> kept) {
+      Supplier<List<String>> kept,
+      Builds builds) {
     this.kept = kept;
+    this.builds = builds;
     this.inbound = inbound;
     this.context = context;
     context.setLoggerName(AgentNode.class);
@@ -178,12 +182,12 @@ public final class AgentNode {
    */
   public static Behavior<SealedEnvelope> create(
       AgentSetup setup, List<HostedAgent> additional, Validator validator) {
-    return create(setup, additional, validator, List::of);
+    return create(setup, additional, validator, List::of, Builds.NONE);
   }
 
   /**
-   * Creates a node that also reports the keys that it keeps for people. It carries no compatibility
-   * promise.
+   * Creates a node that also reports the keys that it keeps for people, and compares requests with
+   * its site's builds. It carries no compatibility promise.
    *
    * @param kept further entries of its status; must not block
    */
@@ -191,7 +195,8 @@ public final class AgentNode {
       AgentSetup setup,
       List<HostedAgent> additional,
       Validator validator,
-      Supplier<List<String>> kept) {
+      Supplier<List<String>> kept,
+      Builds builds) {
     List<HostedAgent> hosted = setup.hostedWith(additional);
     NodeEndpoint endpoint =
         new NodeEndpoint(
@@ -209,7 +214,8 @@ public final class AgentNode {
             context ->
                 Behaviors.withTimers(
                     timers ->
-                        new AgentNode(context, setup, hosted, endpoint, inbound, validator, kept)
+                        new AgentNode(
+                                context, setup, hosted, endpoint, inbound, validator, kept, builds)
                             .start(timers)));
     return InboundGate.create(inbound, node);
   }
@@ -220,7 +226,8 @@ public final class AgentNode {
       Ring.Agent agent = setup.ring().agent(one.card().name()).orElseThrow();
       var deps =
           new AgentActor.Dependencies(
-              new AgentCore(setup.ring(), agent, validators.gate(one.policy()), setup.limits()),
+              new AgentCore(
+                  setup.ring(), agent, validators.gate(one.policy()), setup.limits(), builds),
               one.card(),
               agent,
               signers,

@@ -17,11 +17,13 @@ sealed interface Effect {
    * Has the card sign, off the actor's thread.
    *
    * @param after the link that an approval of version 2 follows; absent for version 1
+   * @param comment signed with it, unless empty
    */
-  record SignWithCard(Octets request, Approval approval, Optional<String> after) implements Effect {
+  record SignWithCard(Octets request, Approval approval, Optional<String> after, String comment)
+      implements Effect {
     /** Asks for an approval of version 1. */
     public SignWithCard(Octets request, Approval approval) {
-      this(request, approval, Optional.empty());
+      this(request, approval, Optional.empty(), "");
     }
   }
 

@@ -4,6 +4,8 @@ import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.evidence.internal.quorum.ApprovalV2;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -63,8 +65,9 @@ final class SigningPool implements AutoCloseable {
             sign.after()
                 .map(
                     after ->
-                        SignedApproval.sign(
-                            sign.approval(), AgentKind.MACHINE, after, agent.serial(), signer))
+                        ApprovalV2.of(sign.approval(), AgentKind.MACHINE, after, Via.NONE)
+                            .withComment(sign.comment())
+                            .sign(agent.serial(), signer))
                 .orElseGet(() -> SignedApproval.sign(sign.approval(), agent.serial(), signer))
                 .jws()
                 .text());

@@ -5,6 +5,7 @@ import static io.countersign.agent.Asking.NOW;
 import static io.countersign.agent.Asking.RING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.agent.internal.Builds;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
@@ -26,6 +27,7 @@ class MachineMandatesTest {
 
   private final Ring ring = RING.freshRing();
   private ApprovalPolicy policy = AgentPolicy.AUTO;
+  private Builds builds = Builds.NONE;
   private AgentMemory memory = AgentMemory.of(Map.of());
 
   private static MachineRule rule(String names, int perHour, String... purposes) {
@@ -39,7 +41,7 @@ class MachineMandatesTest {
 
   private List<Effect> ask(Mandate mandate) {
     AgentCore core =
-        new AgentCore(ring, ring.agent(AGENT).orElseThrow(), policy, AgentLimits.DEFAULT);
+        new AgentCore(ring, ring.agent(AGENT).orElseThrow(), policy, AgentLimits.DEFAULT, builds);
     AskApproval ask = Asking.ask(mandate.parent(), mandate.content().toByteArray());
     Step step = core.step(memory, new Input.Asked(TestRing.COORDINATOR, ask, List.of(), NOW));
     memory = step.memory();
@@ -102,5 +104,27 @@ class MachineMandatesTest {
     policy = request -> new ApprovalPolicy.Approve();
     declines(MAKE.batch("a"), true, "single documents only");
     declines(MAKE.grant(1), true, "single documents only");
+  }
+
+  @Test
+  void aRebuilderWaitsForEveryFileUnderAllItsRulesAndApprovesNoGrant() {
+    new TestPeople(RING).upgrade(ring);
+    rules(
+        rule("*.txt", 2),
+        rule("*", 0, "grant"),
+        new MachineRule(List.of(), List.of(), List.of(), List.of("*.rpm"), 0, true));
+    Mandate batch = MAKE.batch("a.txt", "b.txt");
+    for (Builds.State waiting : List.of(Builds.State.MISSING, Builds.State.COMPARING)) {
+      builds = question -> new Builds.Finding(waiting, "");
+      assertThat(((Declined) ((Effect.Send) ask(batch).get(0)).message()).lasting()).isFalse();
+    }
+    builds =
+        question -> new Builds.Finding(Builds.State.DIFFERS, question.files().size() + " files");
+    declines(batch, false, "2 files");
+    assertThat(memory.counted().uses()).isEmpty();
+
+    builds = question -> new Builds.Finding(Builds.State.MATCHES, "");
+    assertThat(approves(batch).comment()).isEqualTo("matches the build at agents-1");
+    declines(MAKE.grant(1), true, "and so no grant");
   }
 }

@@ -10,6 +10,7 @@ import io.countersign.agent.ApproverCard;
 import io.countersign.agent.Card;
 import io.countersign.agent.HostedAgent;
 import io.countersign.agent.PinFile;
+import io.countersign.agent.internal.Builds;
 import io.countersign.agent.internal.CardLocation;
 import io.countersign.agent.internal.Validator;
 import io.countersign.agent.internal.console.ConsoleHistory;
@@ -59,6 +60,7 @@ final class AgentsPart implements NodePart {
   private final KeptCardSurvey kept;
   private Optional<Sweeper> surveys = Optional.empty();
   private Validator validator = Validator.NONE;
+  private Builds builds = Builds.NONE;
 
   /** The serials of the cards of node.conf that the record did not list at the start, by name. */
   private final Map<String, String> unlisted = new HashMap<>();
@@ -232,6 +234,7 @@ final class AgentsPart implements NodePart {
             keys.records()),
         enrolled,
         validator,
-        kept::report);
+        kept::report,
+        builds);
   }
 }

@@ -1,0 +1,78 @@
+package io.countersign.agent;
+
+import io.countersign.agent.internal.Builds;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.request.Batch;
+import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.wire.Refusal;
+import java.security.PublicKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * The files of a request that a machine must find among its site's builds.
+ *
+ * @param comment what its approval then states; empty unless these files are all that is signed
+ */
+record BuildCheck(
+    ApprovalPolicy.VerifiedRequest verified, List<Builds.Wanted> files, String comment) {
+  private static final String DIFFERS = "agent:build-differs";
+  private static final long RETRY_MILLIS = 500;
+
+  static BuildCheck of(ApprovalPolicy.VerifiedRequest verified) {
+    Ring.Agent agent = verified.agent();
+    if (!Rebuilders.isOne(
+        verified.ring().policy(), agent.name(), verified.signed().request().key())) {
+      return new BuildCheck(verified, List.of(), "");
+    }
+    List<Builds.Wanted> all = documents(verified);
+    List<Builds.Wanted> files =
+        all.stream().filter(one -> Rebuilders.PURPOSES.contains(one.request().purpose())).toList();
+    return new BuildCheck(
+        verified, files, files.size() == all.size() ? Rebuilders.COMMENT + agent.node() : "");
+  }
+
+  private static List<Builds.Wanted> documents(ApprovalPolicy.VerifiedRequest verified) {
+    SigningRequest request = verified.signed().request();
+    if (RequestKind.of(request) != RequestKind.BATCH) {
+      return List.of(new Builds.Wanted(request, verified.content()));
+    }
+    Mandate batch = Mandate.of(verified.signed(), verified.content().orElseThrow());
+    List<Batch.Entry> entries = ((Batch) batch.terms()).entries();
+    return IntStream.range(0, entries.size())
+        .mapToObj(
+            slot -> new Builds.Wanted(batch.entries().get(slot), entries.get(slot).enclosed()))
+        .toList();
+  }
+
+  /**
+   * Says why the machine waits. Not even a difference is final: the builder may still be writing.
+   */
+  Optional<Refusal> objection(Builds builds) {
+    if (files.isEmpty()) {
+      return Optional.empty();
+    }
+    PublicKey key =
+        verified.ring().key(verified.signed().request().key()).orElseThrow().verificationKey();
+    Builds.Finding found =
+        builds.look(
+            new Builds.Question(
+                verified.agent().name(), verified.signed().id(), key, files, verified.now()));
+    return switch (found.state()) {
+      case MATCHES -> Optional.empty();
+      case COMPARING -> Optional.of(Refusal.busy(found.detail(), RETRY_MILLIS));
+      case MISSING ->
+          Optional.of(Refusal.of(Refusal.Code.NOT_READY, "agent:build-missing", found.detail()));
+      case DIFFERS -> Optional.of(Refusal.of(Refusal.Code.NOT_AUTHORIZED, DIFFERS, found.detail()));
+    };
+  }
+
+  /** Waiting for a builder is routine, and stays out of the audit log. */
+  static boolean isLogged(Refusal objection) {
+    return objection.check().equals(DIFFERS);
+  }
+}
