@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.oidc.TokenClaims;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
@@ -20,7 +21,15 @@ import java.util.stream.Stream;
 public final class Demands {
   private static final String CLAIM = "claim.";
   private static final List<String> OF_REQUEST =
-      List.of("key", "requester", "approver", "approvers", "refusals");
+      List.of(
+          "key",
+          "requester",
+          "approver",
+          "in-person",
+          "approvers",
+          "rebuilder",
+          "rebuilders",
+          "refusals");
   private static final List<String> OF_JOB =
       List.of(
           "repository", "tag", "branch", "commit", "workflow", "event", "run", "actor", "issuer");
@@ -50,9 +59,10 @@ public final class Demands {
     // An unset shell variable must not turn a demand into none.
     require(!value.isEmpty() && !value.equals("*"), typed, "it has no value");
     require(
-        !name.equals("approvers") || value.matches("[1-9][0-9]{0,3}"),
+        !List.of("approvers", "rebuilders").contains(name) || value.matches("[1-9][0-9]{0,3}"),
         typed,
-        "give the least number of people, such as 2");
+        "give the least number of %s, such as 2"
+            .formatted(name.equals("approvers") ? "people" : "sites"));
     require(
         !name.equals("refusals") || value.equals("0"), typed, "only refusals=0 can be demanded");
     return new Demand(name, value);
@@ -98,7 +108,8 @@ public final class Demands {
     return switch (demand.name()) {
       case "key" -> other(demand, List.of(request.key()));
       case "requester" -> other(demand, List.of(request.requester()));
-      case "approver", "approvers" -> whyNotApproved(demand, report);
+      case "approver", "in-person", "approvers", "rebuilder", "rebuilders" ->
+          whyNotApproved(demand, report);
       case "refusals" ->
           report.refusals().isEmpty()
               ? Optional.of("its coordinator's release does not record refusals")
@@ -130,17 +141,56 @@ public final class Demands {
       return Optional.of("it was signed under a grant, so no approver saw this document");
     }
     List<Approver> approvers = report.approvers().values().stream().flatMap(List::stream).toList();
-    if (demand.name().equals("approver")) {
-      List<String> names =
-          approvers.stream()
-              .flatMap(one -> Stream.concat(Stream.of(one.name()), actors(one)))
-              .distinct()
-              .sorted()
-              .toList();
-      return names.contains(demand.value())
-          ? Optional.empty()
-          : Optional.of("it was approved by " + String.join(", ", names));
-    }
+    return switch (demand.name()) {
+      case "approver" ->
+          absent(
+              demand,
+              "approved by",
+              approvers.stream().flatMap(one -> Stream.concat(Stream.of(one.name()), actors(one))));
+      case "in-person" ->
+          absent(
+              demand,
+              "approved in person by",
+              approvers.stream()
+                  .filter(one -> one.kind() != AgentKind.MACHINE && one.via().isEmpty())
+                  .map(Approver::name));
+      case "rebuilder" ->
+          absent(demand, "rebuilt for", rebuilders(approvers).map(Approver::device));
+      case "rebuilders" -> tooFewBuilds(demand, approvers);
+      default -> tooFewPeople(demand, approvers);
+    };
+  }
+
+  private static Optional<String> absent(Demand demand, String how, Stream<String> found) {
+    List<String> names = found.distinct().sorted().toList();
+    return names.contains(demand.value())
+        ? Optional.empty()
+        : Optional.of(
+            "it was " + how + " " + (names.isEmpty() ? "nobody" : String.join(", ", names)));
+  }
+
+  private static Stream<Approver> rebuilders(List<Approver> approvers) {
+    return approvers.stream()
+        .filter(
+            one -> one.kind() == AgentKind.MACHINE && comment(one).startsWith(Rebuilders.COMMENT));
+  }
+
+  private static String comment(Approver approver) {
+    return approver.comments().getOrDefault(approver.name(), "");
+  }
+
+  /** The comment names the node. One that serves two devices has still only one builder. */
+  private static Optional<String> tooFewBuilds(Demand demand, List<Approver> approvers) {
+    long count =
+        Math.min(
+            rebuilders(approvers).map(Approver::device).distinct().count(),
+            rebuilders(approvers).map(Demands::comment).distinct().count());
+    return count >= Integer.parseInt(demand.value())
+        ? Optional.empty()
+        : Optional.of("it shows the builds of " + count + (count == 1 ? " site" : " sites"));
+  }
+
+  private static Optional<String> tooFewPeople(Demand demand, List<Approver> approvers) {
     // One person may have acted in two names at two devices, or two for one name.
     List<Approver> people =
         approvers.stream().filter(one -> one.kind() != AgentKind.MACHINE).toList();

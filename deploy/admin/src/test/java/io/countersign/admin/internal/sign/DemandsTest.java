@@ -97,4 +97,30 @@ class DemandsTest {
     assertThat(unmet("branch=main", Optional.empty(), job))
         .containsExactly("branch=main is demanded, but there is none");
   }
+
+  @Test
+  void noDelegateOrMachineMeetsADemandForSomeoneInPerson() {
+    assertThat(isMet("approver=ada", person("ada", "bo"))).isTrue();
+    assertThat(isMet("in-person=ada", person("ada", "bo"))).isFalse();
+    assertThat(isMet("in-person=ada", new Approver("ada", AgentKind.MACHINE, "amber"))).isFalse();
+    assertThat(isMet("in-person=ada", person("ada"))).isTrue();
+  }
+
+  private static Approver built(AgentKind kind, String device, String node) {
+    return new Approver(
+        "bot", kind, device, Optional.empty(), Map.of("bot", "matches the build at " + node));
+  }
+
+  @Test
+  void countsEachSitesBuildOnceAndOnlyOnAMachinesWord() {
+    Approver fra = built(AgentKind.MACHINE, "fra", "one");
+
+    assertThat(isMet("rebuilders=2", fra, built(AgentKind.MACHINE, "ams", "two"))).isTrue();
+    assertThat(isMet("rebuilders=2", fra, built(AgentKind.MACHINE, "ams", "one"))).isFalse();
+    assertThat(isMet("rebuilders=2", fra, built(AgentKind.MACHINE, "fra", "two"))).isFalse();
+    assertThat(isMet("rebuilders=2", fra, built(AgentKind.PERSON, "ams", "two"))).isFalse();
+    assertThat(isMet("rebuilder=fra", fra)).isTrue();
+    assertThat(isMet("rebuilder=ams", fra, new Approver("bot", AgentKind.MACHINE, "ams")))
+        .isFalse();
+  }
 }
