@@ -28,6 +28,7 @@ final class DefaultOutputs {
           entry("backup release", ".+\\.piece"),
           entry("restore", "restore\\.request"),
           entry("acme validator", ".+\\.validator"),
+          entry("configure", ".+\\.rebuilder"),
           entry("acme init", ".+\\.welcome|root\\.pem"),
           entry("evidence", ".+\\.evidence"),
           entry("ca (crl|revoke)", ".+\\.[ck]rl"),

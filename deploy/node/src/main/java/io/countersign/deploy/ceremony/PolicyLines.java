@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
+import io.countersign.protocol.internal.policy.RuleText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -82,12 +83,15 @@ final class PolicyLines {
 
   private static String rule(MachineRule rule) {
     return "%s, for %s, from %s, named %s%s"
-        .formatted(
-            list(rule.purposes(), "ANY PURPOSE but " + String.join("/", rule.excludedByDefault())),
-            list(rule.keys(), "ANY KEY but swa"),
-            list(rule.requesters(), "ANY REQUESTER"),
-            list(rule.names(), "anything"),
-            rule.perHour() == 0 ? "" : ", " + rule.perHour() + " per hour");
+            .formatted(
+                list(
+                    RuleText.purposes(rule),
+                    "ANY PURPOSE but " + String.join("/", rule.excludedByDefault())),
+                list(rule.keys(), "ANY KEY but swa"),
+                list(rule.requesters(), "ANY REQUESTER"),
+                list(rule.names(), "anything"),
+                rule.perHour() == 0 ? "" : ", " + rule.perHour() + " per hour")
+        + RuleText.build(rule);
   }
 
   private static String list(List<String> names, String ifEmpty) {

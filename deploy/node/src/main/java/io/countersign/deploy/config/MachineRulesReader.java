@@ -22,7 +22,8 @@ final class MachineRulesReader {
               list(rule, "keys", problems),
               list(rule, "purposes", problems),
               list(rule, "names", problems),
-              perHour));
+              perHour,
+              rule.flag("rebuilt", false)));
       rule.close();
     }
     return rules;

@@ -1,5 +1,6 @@
 package io.countersign.acme.internal.setup;
 
+import io.countersign.admin.internal.host.MachineOffer;
 import io.countersign.deploy.fuzz.Entry;
 import io.countersign.deploy.fuzz.Part;
 import io.countersign.protocol.testing.TestPeople;
@@ -13,6 +14,7 @@ public final class OfferParts {
   public static Entry offer() {
     String card = new TestPeople(TestRing.of(2, 3)).enrol("fra-acme-1");
     return Part.json(
-        ValidatorOffer::parse, new ValidatorOffer(ValidatorOffer.VERSION, "fra", List.of(card)));
+        input -> MachineOffer.parse(MachineOffer.Duty.VALIDATOR, input),
+        new MachineOffer(MachineOffer.VERSION, "fra", List.of(card)));
   }
 }

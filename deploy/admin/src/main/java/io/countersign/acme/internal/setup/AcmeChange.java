@@ -2,6 +2,7 @@ package io.countersign.acme.internal.setup;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.host.MachineOffer;
 import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.admin.internal.party.PartyChanges;
 import io.countersign.admin.internal.policy.ApproverChanges;
@@ -32,7 +33,7 @@ import java.util.stream.Stream;
  */
 record AcmeChange(
     AccessPolicy.Limits limits,
-    List<ValidatorOffer> validators,
+    List<MachineOffer> validators,
     List<JoinRequest> servers,
     Instant until) {
   static final String KEY = "acme";
@@ -97,12 +98,12 @@ record AcmeChange(
     if (ring.key(KEY).isEmpty()) {
       int needed = ring.swa().record().threshold();
       require(
-          validators.stream().map(ValidatorOffer::site).distinct().count() >= needed,
+          validators.stream().map(MachineOffer::site).distinct().count() >= needed,
           "a certificate needs validators at %d sites: name their .validator files, which 'countersign ca acme validator' writes"
               .formatted(needed));
     }
     Set<String> names = new HashSet<>();
-    for (ValidatorOffer offer : validators) {
+    for (MachineOffer offer : validators) {
       require(
           offer.enrolments().size() >= machinesNeeded(ring, offer.site()),
           "%s offers fewer machines than its quorum: repeat 'countersign ca acme validator' there"
@@ -132,7 +133,7 @@ record AcmeChange(
     if (!ring.policy().limits(KEY).equals(limits)) {
       change.policy(policy -> policy.with(limits));
     }
-    for (ValidatorOffer offer : validators) {
+    for (MachineOffer offer : validators) {
       for (EnrolmentFile card : offer.cards()) {
         if (ring.agent(card.name()).isEmpty()) {
           change

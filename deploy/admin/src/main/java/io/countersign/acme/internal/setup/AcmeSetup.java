@@ -5,6 +5,7 @@ import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.KeyDealing;
 import io.countersign.admin.internal.change.NewKey;
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.host.MachineOffer;
 import io.countersign.admin.internal.join.Welcome;
 import io.countersign.admin.internal.join.WelcomeFile;
 import io.countersign.admin.internal.join.WordsCheck;
@@ -77,11 +78,11 @@ public record AcmeSetup(
   private AcmeChange read(RingUpdater updater, WordsCheck words) throws IOException {
     Ring ring = updater.ring();
     AccessPolicy.Limits limits = AcmeChange.limits(ring, domains, host);
-    List<ValidatorOffer> offers = new ArrayList<>();
+    List<MachineOffer> offers = new ArrayList<>();
     List<String> joins = new ArrayList<>();
     for (String file : files) {
       if (file.toLowerCase(Locale.ROOT).endsWith(ValidatorSetup.SUFFIX)) {
-        offers.add(ValidatorOffer.read(Path.of(file), ring));
+        offers.add(MachineOffer.read(MachineOffer.Duty.VALIDATOR, Path.of(file), ring));
       } else {
         joins.add(file);
       }

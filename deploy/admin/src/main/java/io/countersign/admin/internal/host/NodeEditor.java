@@ -48,7 +48,7 @@ public record NodeEditor(RingHome here, String name) {
     } else {
       throw new AdminException(
           Reason.LOCAL,
-          "%s has the role %s: give --card and --pin-file, --held-keys or --console for agents, --database-url for coordinator, --target for heartbeat, or --operators for satellite"
+          "%s has the role %s: give --card and --pin-file, --builds, --held-keys or --console for agents, --database-url for coordinator, --target for heartbeat, or --operators for satellite"
               .formatted(name, config.role().label()));
     }
     file.save();

@@ -55,7 +55,7 @@ public record NodeSettings(
       "a database needs --database-url jdbc:postgresql://HOST:5432/NAME and --database-password-file";
 
   /** Returns true if a setting for a node of this role was given. */
-  boolean isFor(Role role) {
+  public boolean isFor(Role role) {
     return switch (role) {
       case SATELLITE -> !operators.isEmpty();
       case HEARTBEAT -> !targets.isEmpty();

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
+import io.countersign.protocol.internal.policy.RuleText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -101,14 +102,15 @@ public final class OverviewText {
     for (MachineRule rule : row.rules()) {
       lines.add(
           "  rule: requesters %s; keys %s; purposes %s; names %s%s"
-              .formatted(
-                  anyOr(rule.requesters()),
-                  rule.keys().isEmpty() ? "any but swa" : Names.listed(rule.keys()),
-                  rule.purposes().isEmpty()
-                      ? "any but " + Names.listed(rule.excludedByDefault())
-                      : Names.listed(rule.purposes()),
-                  anyOr(rule.names()),
-                  rule.perHour() == 0 ? "" : "; " + rule.perHour() + " per hour"));
+                  .formatted(
+                      anyOr(rule.requesters()),
+                      rule.keys().isEmpty() ? "any but swa" : Names.listed(rule.keys()),
+                      RuleText.purposes(rule).isEmpty()
+                          ? "any but " + Names.listed(rule.excludedByDefault())
+                          : Names.listed(RuleText.purposes(rule)),
+                      anyOr(rule.names()),
+                      rule.perHour() == 0 ? "" : "; " + rule.perHour() + " per hour")
+              + RuleText.build(rule));
     }
     row.hourlyBounds().forEach((key, bound) -> lines.add("  for key " + key + ", " + bound));
     return lines;

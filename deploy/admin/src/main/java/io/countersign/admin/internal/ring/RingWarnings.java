@@ -12,7 +12,7 @@ public final class RingWarnings {
   public static Optional<String> unattended(Ring ring) {
     return ring.policy().people().isEmpty()
             && ring.policy().machines().stream()
-                .allMatch(one -> one.rules().equals(TrialRules.EVERYTHING))
+                .allMatch(one -> one.rules().containsAll(TrialRules.EVERYTHING))
         ? Optional.of(
             "the cards on the approvers' nodes of ring "
                 + ring.name()

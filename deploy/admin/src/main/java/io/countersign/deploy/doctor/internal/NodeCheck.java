@@ -16,10 +16,13 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.membership.internal.OwnHost;
+import io.countersign.deploy.node.internal.rebuilder.RebuilderFile;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.deploy.tls.TlsIdentity;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.internal.net.Network;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.log.LogArchive;
@@ -105,6 +108,23 @@ final class NodeCheck {
     }
   }
 
+  private void builds(AccessPolicy policy, List<Ring.Agent> machines) {
+    boolean needed =
+        machines.stream()
+            .anyMatch(
+                one ->
+                    !one.revoked()
+                        && one.keys().stream()
+                            .anyMatch(key -> Rebuilders.isOne(policy, one.name(), key)));
+    try {
+      if (needed) {
+        parts.add(Diagnoses.good("builds", "it looks in " + RebuilderFile.builds(folder.path())));
+      }
+    } catch (IOException e) {
+      parts.add(Diagnoses.wrong("builds", String.valueOf(e.getMessage())));
+    }
+  }
+
   private void problems(String subject, ConfigException found) {
     found.problems().forEach(problem -> parts.add(Diagnoses.wrong(subject, problem)));
   }
@@ -136,6 +156,7 @@ final class NodeCheck {
       }
       if (config.part() instanceof NodeConfig.AgentsPart agents) {
         ConsoleCheck.of(config.node(), agents.console(), ring).ifPresent(parts::add);
+        builds(ring.policy(), ring.agentsAt(config.node()));
       }
       parts.add(log(config, ring));
     } catch (ConfigException e) {

@@ -3,6 +3,7 @@ package io.countersign.acme.internal.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.host.MachineOffer;
 import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.deploy.local.internal.PartyFiles;
@@ -72,8 +73,8 @@ class AcmeChangeTest {
 
   @Test
   void whatCannotWorkIsRefusedBeforeTheCeremony() throws IOException {
-    ValidatorOffer first = offer("device-1", "a", "b");
-    List<ValidatorOffer> both = List.of(first, offer("device-2", "c", "d"));
+    MachineOffer first = offer("device-1", "a", "b");
+    List<MachineOffer> both = List.of(first, offer("device-2", "c", "d"));
     JoinRequest node = member("node", Role.AGENTS, "node:7105");
     JoinRequest taken = member(TestRing.REQUESTER, Role.REQUESTER, "");
 
@@ -87,7 +88,7 @@ class AcmeChangeTest {
     assertThatThrownBy(() -> check(both, taken)).hasMessageContaining("with other keys");
   }
 
-  private void check(List<ValidatorOffer> offers, JoinRequest... servers) {
+  private void check(List<MachineOffer> offers, JoinRequest... servers) {
     new AcmeChange(limits("example.org"), offers, List.of(servers), Instant.EPOCH).requireFit(ring);
   }
 
@@ -95,17 +96,18 @@ class AcmeChangeTest {
     return AcmeChange.limits(ring, List.of(domain), HOST);
   }
 
-  private static ValidatorOffer offer(String site, String... machines) {
-    return new ValidatorOffer(
-        ValidatorOffer.VERSION,
-        site,
-        Stream.of(machines).map(new TestPeople(MADE)::enrol).toList());
+  private static MachineOffer offer(String site, String... machines) {
+    return new MachineOffer(
+        MachineOffer.VERSION, site, Stream.of(machines).map(new TestPeople(MADE)::enrol).toList());
   }
 
-  private ValidatorOffer offeredByFra(String site, String... machines) throws IOException {
+  private MachineOffer offeredByFra(String site, String... machines) throws IOException {
     try (IdentitySigner node = PartyFiles.identity(Newcomer.of(home, "fra-approvers").keys())) {
-      return ValidatorOffer.read(
-          Files.writeString(home.resolve("offer"), offer(site, machines).sign(node)), ring);
+      return MachineOffer.read(
+          MachineOffer.Duty.VALIDATOR,
+          Files.writeString(
+              home.resolve("offer"), offer(site, machines).sign(MachineOffer.Duty.VALIDATOR, node)),
+          ring);
     }
   }
 

@@ -55,6 +55,16 @@ final class Consequences {
     List<Change> changes = new ArrayList<>();
     devices.forEach((outcome, at) -> changes.add(describe(outcome, at)));
     for (KeyRecord key : affected) {
+      RebuildCover.between(before, after, key.name())
+          .ifPresent(
+              text ->
+                  changes.add(
+                      new Change(
+                          "consequence",
+                          "key",
+                          List.of(key.name()),
+                          "afterwards " + text,
+                          List.of())));
       long had = devicesOf(key, old);
       long has = devicesOf(key, next);
       if (has < had) {

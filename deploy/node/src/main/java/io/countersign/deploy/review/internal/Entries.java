@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.change.ChangedApprovers;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
 import io.countersign.protocol.internal.link.RetiredLinkKeys;
+import io.countersign.protocol.internal.policy.RuleText;
 import io.countersign.protocol.internal.unwrap.DomainRoots;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
@@ -301,16 +302,17 @@ final class Entries {
 
   private static String rule(MachineRule rule) {
     return "requesters %s; keys %s; purposes %s; names %s; %s"
-        .formatted(
-            or(rule.requesters(), "(any)"),
-            or(rule.keys(), "(any but the admin key)"),
-            or(
-                rule.purposes(),
-                rule.keys().isEmpty()
-                    ? "(any but unwrapping or a change of the key)"
-                    : "(any but a change of the key)"),
-            or(rule.names().stream().map(Entries::quoted).toList(), "(any)"),
-            rule.perHour() == 0 ? "no hourly limit" : "at most " + rule.perHour() + " per hour");
+            .formatted(
+                or(rule.requesters(), "(any)"),
+                or(rule.keys(), "(any but the admin key)"),
+                or(
+                    RuleText.purposes(rule),
+                    rule.keys().isEmpty()
+                        ? "(any but unwrapping or a change of the key)"
+                        : "(any but a change of the key)"),
+                or(rule.names().stream().map(Entries::quoted).toList(), "(any)"),
+                rule.perHour() == 0 ? "no hourly limit" : "at most " + rule.perHour() + " per hour")
+        + RuleText.build(rule);
   }
 
   private void approver(String name, List<RingRecord.AgentEntry> at, AccessPolicy policy) {

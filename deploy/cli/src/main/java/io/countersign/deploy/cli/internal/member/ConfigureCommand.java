@@ -1,13 +1,16 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.admin.internal.builds.RebuilderSetup;
 import io.countersign.admin.internal.host.NodeEditor;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,11 +50,30 @@ public final class ConfigureCommand implements Callable<Integer> {
       description = "File whose first line is the card's PIN.")
   private @Nullable Path pin;
 
+  @Option(
+      names = "--builds",
+      paramLabel = "DIR",
+      description =
+          "For an approvers' node: where this site's builder leaves its files. At a site, this also makes machines' cards, and writes SITE.rebuilder for 'key rebuilders'.")
+  private @Nullable Path builds;
+
   @Override
-  public Integer call() throws IOException {
+  public Integer call() throws IOException, InterruptedException {
+    if (builds != null) {
+      new RebuilderSetup(options.parties(), name)
+          .apply(builds)
+          .ifPresent(
+              offer -> Console.say("Send the public file " + offer + " to an administrator."));
+      if (card == null && Stream.of(Role.values()).noneMatch(settings.settings()::isFor)) {
+        return report("looks for builds in " + builds);
+      }
+    }
     boolean supervised =
         new NodeEditor(options.parties(), name).configure(settings.settings(), card, pin);
-    String result = supervised ? "is configured, and restarts" : "is configured: restart it";
+    return report(supervised ? "is configured, and restarts" : "is configured: restart it");
+  }
+
+  private int report(String result) throws IOException {
     if (options.json()) {
       Console.json(Map.of("node", name, "result", result));
     } else {

@@ -1,4 +1,4 @@
-package io.countersign.acme.internal.setup;
+package io.countersign.admin.internal.host;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
@@ -16,59 +16,84 @@ import io.countersign.protocol.internal.record.RingSites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 
 /**
- * The machines that a site offers for the ACME key. Its approvers' node signs the offer with a key
- * that the ring lists, so people need not compare words.
+ * The machines that a site offers for one duty. Its approvers' node signs the offer with a key that
+ * the ring lists, so people need not compare words.
  *
  * @param v version, 1
  * @param enrolments a compact JWS for each card
  */
-record ValidatorOffer(int v, String site, List<String> enrolments) {
-  static final int VERSION = 1;
-  private static final String TYPE = "countersign-validator+jws";
+public record MachineOffer(int v, String site, List<String> enrolments) {
+  public static final int VERSION = 1;
   private static final String CHECK = "join";
   private static final int MAX_CHARS = 256 * 1024;
 
-  String sign(IdentitySigner node) {
-    return Jws.sign("ES256", TYPE, node.publicKey().serial(), Json.write(this), node::sign).text();
+  /** What the machines check before they approve. */
+  public enum Duty {
+    VALIDATOR("acme", "ca acme validator"),
+    REBUILDER("build", "node configure --builds");
+
+    private final String infix;
+    private final String command;
+
+    Duty(String infix, String command) {
+      this.infix = infix;
+      this.command = command;
+    }
+
+    /** Returns the extension of the offer's file, without a dot. */
+    String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+
+    String machine(String site, int number) {
+      return site + "-" + infix + "-" + number;
+    }
+
+    private String type() {
+      return "countersign-" + label() + "+jws";
+    }
+  }
+
+  public String sign(Duty duty, IdentitySigner node) {
+    return Jws.sign("ES256", duty.type(), node.publicKey().serial(), Json.write(this), node::sign)
+        .text();
   }
 
   /** Reads a file, and refuses it unless the site's own node has signed it. */
-  static ValidatorOffer read(Path file, Ring ring) throws IOException {
+  public static MachineOffer read(Duty duty, Path file, Ring ring) throws IOException {
     try {
-      Jws jws = Jws.parse(MailedFile.compact(file, MAX_CHARS), TYPE, MAX_CHARS);
-      ValidatorOffer offer = parse(jws.payload().toByteArray());
+      Jws jws = Jws.parse(MailedFile.compact(file, MAX_CHARS), duty.type(), MAX_CHARS);
+      MachineOffer offer = parse(duty, jws.payload().toByteArray());
       Ring.Party node = offer.node(ring);
       jws.verify("ES256", node.serial(), node::verify, "join:signature");
       return offer;
     } catch (EvidenceException | IllegalArgumentException e) {
       throw new AdminException(
           Reason.INTEGRITY,
-          "%s is not from a validator of ring %s (%s): get the file that 'countersign ca acme validator' wrote"
-              .formatted(file, ring.name(), e.getMessage()));
+          "%s is not from a %s of ring %s (%s): get the file that 'countersign %s' wrote"
+              .formatted(file, duty.label(), ring.name(), e.getMessage(), duty.command));
     }
   }
 
   /** Names are never used again, so a site may take only its own. */
-  static ValidatorOffer parse(byte[] payload) {
+  public static MachineOffer parse(Duty duty, byte[] payload) {
     Json.version(CHECK, payload, VERSION);
-    ValidatorOffer offer = Json.read(CHECK, payload, ValidatorOffer.class);
+    MachineOffer offer = Json.read(CHECK, payload, MachineOffer.class);
     int number = 0;
     for (EnrolmentFile card : offer.cards()) {
       number++;
-      if (number > KeyRecord.MAX_QUORUM || !card.name().equals(machine(offer.site(), number))) {
+      if (number > KeyRecord.MAX_QUORUM
+          || !card.name().equals(duty.machine(offer.site(), number))) {
         throw new EvidenceException(CHECK, card.name() + " is not the name of a site's machine");
       }
     }
     return offer;
   }
 
-  static String machine(String site, int number) {
-    return site + "-acme-" + number;
-  }
-
-  Ring.Party node(Ring ring) {
+  public Ring.Party node(Ring ring) {
     return RingSites.approvers(ring, site)
         .filter(node -> !ring.revokes(site))
         .flatMap(ring::party)
@@ -78,7 +103,7 @@ record ValidatorOffer(int v, String site, List<String> enrolments) {
                     "it has no site '" + Name.printable(site) + "' with an approvers' node"));
   }
 
-  List<EnrolmentFile> cards() {
+  public List<EnrolmentFile> cards() {
     return enrolments.stream().map(jws -> new EnrolmentFile(jws, Enrolment.verified(jws))).toList();
   }
 }
