@@ -5,19 +5,24 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.Derived;
+import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FromDigest;
+import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
@@ -43,8 +48,13 @@ import org.bouncycastle.asn1.ess.ESSCertIDv2;
 import org.bouncycastle.asn1.ess.SigningCertificateV2;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 
-/** A detached CMS signature. The ring signs its attributes, which hold the document's digest. */
-public final class CmsFormat implements FromDigest, WithEvidence {
+/**
+ * A detached CMS signature. The ring signs its attributes, which hold the document's digest, or
+ * without attributes the document itself.
+ */
+public final class CmsFormat implements FromDigest, WithEvidence, RebuiltInput {
+  private static final String NO_ATTRIBUTES = "no-attributes";
+  private static final Map<String, String> BARE = Map.of("attributes", "none");
   private static final String PEM = "pem";
   private static final int PEM_COLUMNS = 64;
 
@@ -60,11 +70,14 @@ public final class CmsFormat implements FromDigest, WithEvidence {
 
   @Override
   public Set<String> parameters() {
-    return Set.of(FormatOptions.CERTIFICATE, FormatOptions.TIMESTAMP_URL, PEM);
+    return Set.of(FormatOptions.CERTIFICATE, FormatOptions.TIMESTAMP_URL, PEM, NO_ATTRIBUTES);
   }
 
   @Override
   public Derived derive(Path file, Terms terms) throws IOException {
+    if (terms.parameters().equals(BARE)) {
+      return new Derived(whole(file, terms.algorithm()), BARE);
+    }
     Octets digest = DocumentDigests.hash(terms.algorithm().hashAlgorithm(), file);
     return new Derived(
         ToBeSigned.of(
@@ -75,8 +88,20 @@ public final class CmsFormat implements FromDigest, WithEvidence {
         stated(terms.time(), certificate(terms)));
   }
 
+  private static ToBeSigned whole(Path file, SignatureAlgorithm algorithm) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return ToBeSigned.read(String.valueOf(file.getFileName()), algorithm, in);
+    }
+  }
+
   @Override
   public Prepared prepare(Path input, FormatOptions options) throws IOException {
+    if (options.parameter(NO_ATTRIBUTES).isPresent()) {
+      options.requireRsa("cms with --no-attributes", "give another --key");
+      options.refusePss("--no-attributes");
+      SignedDataWriter.check("a CMS signature", options);
+      return derive(input, options.terms(BARE)).prepared();
+    }
     return derive(input, terms(options)).prepared(options.key().purposeFor("cms"));
   }
 
@@ -142,7 +167,9 @@ public final class CmsFormat implements FromDigest, WithEvidence {
       Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
       throws IOException {
     byte[] der =
-        SignedDataWriter.write(options, ASN1Set.getInstance(prepared.content()), signature);
+        options.parameter(NO_ATTRIBUTES).isPresent()
+            ? SignedDataWriter.writeBare(options, signature)
+            : SignedDataWriter.write(options, ASN1Set.getInstance(prepared.content()), signature);
     if (options.parameter(PEM).isEmpty()) {
       out.write(der);
       return;
@@ -173,6 +200,18 @@ public final class CmsFormat implements FromDigest, WithEvidence {
   @Override
   public List<SignedBytes> signedBytes(Path signature) throws IOException {
     return SignedDataReader.signedBytes(SignedDataReader.read(signature), Octets.EMPTY);
+  }
+
+  /** Returns only the signatures without attributes; {@link #signedBytes} has the others. */
+  @Override
+  public List<Signed> signed(Optional<Path> document, Path signature) throws IOException {
+    List<Signed> all = new ArrayList<>();
+    for (var one :
+        SignedDataReader.withoutAttributes(SignedDataReader.read(signature)).entrySet()) {
+      all.add(
+          new Signed(whole(DetachedSignatures.require(document), one.getValue()), one.getKey()));
+    }
+    return all;
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.countersign.client.internal.format.FormatText;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -81,6 +83,26 @@ public final class SignedDataReader {
     }
   }
 
+  /**
+   * Returns the PKCS#1 v1.5 signatures that are over the document itself, with their algorithms.
+   */
+  static Map<Octets, SignatureAlgorithm> withoutAttributes(byte[] encoded) {
+    try {
+      Map<Octets, SignatureAlgorithm> all = new LinkedHashMap<>();
+      for (SignerInformation signer : new CMSSignedData(parse(encoded)).getSignerInfos()) {
+        String hash = HASHES.get(signer.getDigestAlgOID());
+        if (hash != null && signer.getSignedAttributes() == null) {
+          all.put(
+              Octets.of(signer.getSignature()),
+              SignatureAlgorithm.valueOf("RSASSA_PKCS1_V1_5_" + hash));
+        }
+      }
+      return all;
+    } catch (IOException | CMSException | RuntimeException | StackOverflowError e) {
+      throw damaged();
+    }
+  }
+
   /** Returns the name of the algorithm with which the key signed the document. */
   static String verify(byte[] encoded, Path document, PublicKey key) {
     boolean othersOnly = true;
@@ -116,7 +138,7 @@ public final class SignedDataReader {
             : "the document or the CMS signature was changed, or another key made it");
   }
 
-  private static boolean holds(SignerInformation signer, PublicKey key) {
+  public static boolean holds(SignerInformation signer, PublicKey key) {
     try {
       return signer.verify(SignerVerifiers.of(signer).build(key));
     } catch (CMSException
@@ -126,7 +148,7 @@ public final class SignedDataReader {
     }
   }
 
-  private static boolean namesAnotherKey(
+  public static boolean namesAnotherKey(
       CMSSignedData data, SignerInformation signer, PublicKey key) {
     SubjectPublicKeyInfo own = SubjectPublicKeyInfo.getInstance(key.getEncoded());
     return data.getCertificates().getMatches(null).stream()

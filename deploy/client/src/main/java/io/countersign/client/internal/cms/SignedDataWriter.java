@@ -12,6 +12,7 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import org.bouncycastle.asn1.ASN1Encoding;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.ASN1Set;
 import org.bouncycastle.asn1.DERNull;
 import org.bouncycastle.asn1.DEROctetString;
@@ -75,14 +76,8 @@ public final class SignedDataWriter {
       Octets signature,
       Optional<String> url)
       throws IOException {
-    ASN1Set unsigned = null;
-    if (url.isPresent()) {
-      ContentInfo token = new TimestampClient(url.get()).stamp(signature.toByteArray());
-      unsigned =
-          new DERSet(
-              new Attribute(
-                  PKCSObjectIdentifiers.id_aa_signatureTimeStampToken, new DERSet(token)));
-    }
+    ASN1Set unsigned =
+        timeStamp(url, PKCSObjectIdentifiers.id_aa_signatureTimeStampToken, signature);
     SignerInfo signer =
         new SignerInfo(
             new SignerIdentifier(new IssuerAndSerialNumber(chain.get(0))),
@@ -101,11 +96,36 @@ public final class SignedDataWriter {
     return new ContentInfo(CMSObjectIdentifiers.signedData, data).getEncoded(ASN1Encoding.DER);
   }
 
-  static AlgorithmIdentifier hash(String name) {
+  /** Returns the DER of a ContentInfo with neither signed attributes nor certificates. */
+  static byte[] writeBare(FormatOptions options, Octets signature) throws IOException {
+    SignedData full =
+        SignedData.getInstance(
+            ContentInfo.getInstance(write(options, null, signature)).getContent());
+    SignedData bare =
+        new SignedData(
+            full.getDigestAlgorithms(),
+            full.getEncapContentInfo(),
+            null,
+            null,
+            full.getSignerInfos());
+    return new ContentInfo(CMSObjectIdentifiers.signedData, bare).getEncoded(ASN1Encoding.DER);
+  }
+
+  /** Returns the unsigned attributes that hold a signature's time stamp, or null without a URL. */
+  public static @Nullable ASN1Set timeStamp(
+      Optional<String> url, ASN1ObjectIdentifier type, Octets signature) throws IOException {
+    if (url.isEmpty()) {
+      return null;
+    }
+    ContentInfo token = new TimestampClient(url.get()).stamp(signature.toByteArray());
+    return new DERSet(new Attribute(type, new DERSet(token)));
+  }
+
+  public static AlgorithmIdentifier hash(String name) {
     return new DefaultDigestAlgorithmIdentifierFinder().find(name);
   }
 
-  static AlgorithmIdentifier scheme(SignatureAlgorithm algorithm) {
+  public static AlgorithmIdentifier scheme(SignatureAlgorithm algorithm) {
     return switch (KeyType.of(algorithm)) {
       case RSA ->
           algorithm.isPss()
@@ -116,7 +136,7 @@ public final class SignedDataWriter {
     };
   }
 
-  static Certificate structure(X509Certificate certificate) {
+  public static Certificate structure(X509Certificate certificate) {
     try {
       return Certificate.getInstance(certificate.getEncoded());
     } catch (CertificateEncodingException | IllegalArgumentException | IllegalStateException e) {

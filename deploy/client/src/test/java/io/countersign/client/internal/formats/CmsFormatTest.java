@@ -25,6 +25,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.bouncycastle.cms.CMSException;
+import org.bouncycastle.cms.CMSSignedData;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -55,6 +57,24 @@ class CmsFormatTest {
       rejects(
           WRONG_KEY, "another key", () -> CMS.verify(document, signature, OTHER.key().publicKey()));
     }
+  }
+
+  @Test
+  void withoutAttributesTheKeySignsTheDocumentItself() throws IOException, CMSException {
+    FileFormat bare = CMS.withOption("no-attributes", "true");
+    Path document = file("a");
+    Path signature = sign(bare, KEY, document);
+    CMSSignedData data = new CMSSignedData(Files.readAllBytes(signature));
+
+    assertThat(data.getSignerInfos().iterator().next().getSignedAttributes()).isNull();
+    assertThat(data.getCertificates().getMatches(null)).isEmpty();
+    assertThat(document).hasBinaryContent(prepare(bare, document).content());
+    rejects(
+        BAD_SIGNATURE, "changed", () -> CMS.verify(file("b"), signature, KEY.key().publicKey()));
+    rejects(
+        INPUT,
+        "PSS",
+        () -> prepare(bare.withAlgorithm(SignatureAlgorithm.RSASSA_PSS_SHA256), document));
   }
 
   @Test
