@@ -52,7 +52,10 @@ public final class Main {
       return NodeRunner.run(Path.of(node.get().conf()), node.get().parent());
     }
     try {
-      return Tools.open().commands().run(arguments);
+      Tools tools = Tools.open();
+      // The client library finds services of the tools through it.
+      Thread.currentThread().setContextClassLoader(tools.loader());
+      return tools.commands().run(arguments);
     } catch (IOException e) {
       return report(e);
     }

@@ -1,5 +1,6 @@
 package io.countersign.client.internal.formats;
 
+import io.countersign.client.internal.authenticode.AuthenticodeFormat;
 import io.countersign.client.internal.cms.CmsFormat;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.jar.JarFormat;
@@ -21,6 +22,7 @@ public final class Formats {
           new CmsFormat(),
           new JwsFormat(),
           new JarFormat(),
+          new AuthenticodeFormat(),
           new OpenPgpFormat(),
           new ClearSignedFormat(),
           new SshSigFormat(),

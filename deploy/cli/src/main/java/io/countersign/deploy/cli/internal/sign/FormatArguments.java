@@ -21,23 +21,35 @@ final class FormatArguments {
       names = "--as",
       paramLabel = "FORMAT",
       description =
-          "Write cms, jws, jar, openpgp, openpgp-clear, sshsig, sigstore or minisign (default: a raw"
+          "Write cms, jws, jar, authenticode, openpgp, openpgp-clear, sshsig, sigstore or minisign (default: a raw"
               + " signature).")
   private Optional<String> format = Optional.empty();
 
   @Option(
       names = "--certificate",
       paramLabel = "CHAIN",
-      description = "With cms, jar or jws: the key's certificate, followed by its issuers.")
+      description =
+          "With cms, jar, authenticode or jws: the key's certificate, followed by its issuers.")
   private Optional<Path> certificate = Optional.empty();
 
   @Option(names = "--pem", description = "With cms: write PEM instead of DER.")
   private boolean pem;
 
   @Option(
+      names = "--no-attributes",
+      description = "With cms: no signed attributes or certificates, as a kernel module needs.")
+  private boolean noAttributes;
+
+  @Option(
+      names = "--description",
+      paramLabel = "TEXT",
+      description = "With authenticode: the program's name in Windows' prompts.")
+  private Optional<String> description = Optional.empty();
+
+  @Option(
       names = "--timestamp-url",
       paramLabel = "URL",
-      description = "With cms or jar: add a time stamp from this RFC 3161 authority.")
+      description = "With cms, jar or authenticode: add a time stamp from this RFC 3161 authority.")
   private Optional<String> timestampUrl = Optional.empty();
 
   @Option(
@@ -46,7 +58,9 @@ final class FormatArguments {
       description = "With jws: the header's typ. With JWT, the file holds the claims.")
   private Optional<String> typ = Optional.empty();
 
-  @Option(names = "--add-signature", description = "With jar: sign a JAR that is already signed.")
+  @Option(
+      names = "--add-signature",
+      description = "With jar or authenticode: sign a file that is already signed.")
   private boolean addSignature;
 
   @Option(names = "--binary", description = "With openpgp: no ASCII armor.")
@@ -73,10 +87,19 @@ final class FormatArguments {
   Optional<FileFormat> format(SignatureAlgorithm algorithm) throws IOException {
     Map<String, String> given = new TreeMap<>();
     timestampUrl.ifPresent(url -> given.put(FormatOptions.TIMESTAMP_URL, url));
+    description.ifPresent(text -> given.put("description", text));
     typ.ifPresent(type -> given.put("typ", type));
     namespace.ifPresent(text -> given.put("namespace", text));
     trustedComment.ifPresent(text -> given.put(Prepared.COMMENT, text));
-    Map.of("pem", pem, "add-signature", addSignature, "binary", binary)
+    Map.of(
+            "pem",
+            pem,
+            "no-attributes",
+            noAttributes,
+            "add-signature",
+            addSignature,
+            "binary",
+            binary)
         .forEach(
             (flag, set) -> {
               if (set) {

@@ -1,0 +1,211 @@
+package io.countersign.client.internal.formats;
+
+import static io.countersign.client.FormatException.Kind.BAD_SIGNATURE;
+import static io.countersign.client.FormatException.Kind.CHANGED;
+import static io.countersign.client.FormatException.Kind.INPUT;
+import static io.countersign.client.FormatException.Kind.WRONG_KEY;
+import static io.countersign.client.internal.formats.Signings.KEY;
+import static io.countersign.client.internal.formats.Signings.NOW;
+import static io.countersign.client.internal.formats.Signings.OTHER;
+import static io.countersign.client.internal.formats.Signings.approversFinding;
+import static io.countersign.client.internal.formats.Signings.certified;
+import static io.countersign.client.internal.formats.Signings.prepare;
+import static io.countersign.client.internal.formats.Signings.rejects;
+import static io.countersign.client.internal.formats.Signings.sign;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.client.FileFormat;
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.Prepared;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import net.jsign.DigestAlgorithm;
+import net.jsign.Signable;
+import org.apache.poi.poifs.filesystem.POIFSFileSystem;
+import org.bouncycastle.asn1.ASN1Encoding;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.cms.SignedData;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The samples were made by GNU ld and wixl, and each holds the word "payload" or "Widget". */
+class AuthenticodeTest {
+  private static final FileFormat FORMAT = certified("authenticode", KEY);
+  private static final PublicKey PUBLIC = KEY.key().publicKey();
+  private static final List<String> SAMPLES = List.of("boot.efi", "setup.msi");
+
+  /** An offset in boot.efi. */
+  private static final int FIRST_SECTION_SIZE = 408;
+
+  @TempDir private Path folder;
+
+  private static byte[] sample(String name) throws IOException {
+    try (InputStream in =
+        Objects.requireNonNull(AuthenticodeTest.class.getResourceAsStream(name))) {
+      return in.readAllBytes();
+    }
+  }
+
+  private Path file(byte[] bytes) throws IOException {
+    return Files.write(Files.createTempFile(folder, "binary", ""), bytes);
+  }
+
+  private Path patched(String name, int at, int value) throws IOException {
+    byte[] bytes = sample(name);
+    bytes[at] = (byte) value;
+    return file(bytes);
+  }
+
+  private Path program() throws IOException {
+    return file(sample("app.exe"));
+  }
+
+  private Path changed(Path binary) throws IOException {
+    String text = Files.readString(binary, StandardCharsets.ISO_8859_1);
+    return file(text.replaceFirst("payloa|Widget", "forged").getBytes(StandardCharsets.ISO_8859_1));
+  }
+
+  /** Returns an MSI with a nested storage, whose allocation table outgrows the header's index. */
+  private Path largeInstaller() throws IOException {
+    byte[] cabinet = new byte[8_000_001];
+    new Random(1).nextBytes(cabinet);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (POIFSFileSystem msi = new POIFSFileSystem(new ByteArrayInputStream(sample("setup.msi")))) {
+      msi.createDirectory("1031").createDocument("cabinet", new ByteArrayInputStream(cabinet));
+      msi.writeFilesystem(out);
+    }
+    return file(out.toByteArray());
+  }
+
+  @Test
+  void theSignedContentIsWhatJsignComputes() throws IOException {
+    byte[] image = sample("boot.efi");
+    Path unaligned = file(Arrays.copyOf(image, image.length + 3));
+    for (Path input : List.of(program(), unaligned, file(sample("setup.msi")), largeInstaller())) {
+      try (Signable signed = Signable.of(sign(FORMAT, KEY, input).toFile())) {
+        Object content =
+            SignedData.getInstance(signed.getSignatures().get(0).toASN1Structure().getContent())
+                .getEncapContentInfo()
+                .getContent();
+
+        assertThat(((ASN1Sequence) content).getEncoded(ASN1Encoding.DER))
+            .isEqualTo(
+                signed.createIndirectData(DigestAlgorithm.SHA256).getEncoded(ASN1Encoding.DER));
+      }
+    }
+  }
+
+  @Test
+  void aSignatureHoldsOnlyForItsFileAndKey() throws IOException {
+    for (String name : SAMPLES) {
+      Path input = file(sample(name));
+      Path signed = sign(FORMAT, KEY, input);
+
+      assertThat(input).hasBinaryContent(sample(name));
+      FORMAT.verify(input, signed, PUBLIC);
+      rejects(BAD_SIGNATURE, "changed", () -> FORMAT.verify(input, changed(signed), PUBLIC));
+      rejects(
+          BAD_SIGNATURE, "not a signed copy", () -> FORMAT.verify(changed(input), signed, PUBLIC));
+      rejects(BAD_SIGNATURE, "not signed", () -> FORMAT.verify(input, input, PUBLIC));
+      rejects(
+          WRONG_KEY, "another key", () -> FORMAT.verify(input, signed, OTHER.key().publicKey()));
+    }
+  }
+
+  @Test
+  void anApproverRecognisesTheFileAndAttachingNoticesAChange() throws IOException {
+    for (String name : SAMPLES) {
+      Path input = file(sample(name));
+      for (FileFormat format : List.of(FORMAT, FORMAT.withOption("description", "Café (x64)"))) {
+        Prepared prepared = prepare(format, input);
+        for (boolean enclosed : List.of(true, false)) {
+          assertThat(approversFinding(prepared, enclosed, input)).contains("authenticode");
+          assertThat(approversFinding(prepared, enclosed, changed(input))).isEmpty();
+        }
+        FormatSigning other = new FormatSigning(format, KEY.key(), changed(input), NOW);
+        rejects(
+            CHANGED,
+            "nothing is written",
+            () -> other.attach(prepared, KEY.sign(prepared.toBeSigned()), file(new byte[0])));
+      }
+    }
+  }
+
+  @Test
+  void aSecondSignatureIsAddedOnlyOnRequestAndKeepsTheFirst() throws IOException {
+    FileFormat adding = FORMAT.withOption("add-signature", "true");
+    for (Path input : List.of(program(), file(sample("boot.efi")))) {
+      Path once = sign(certified("authenticode", OTHER), OTHER, input);
+      Path twice = sign(adding, KEY, once);
+
+      FORMAT.verify(input, twice, PUBLIC);
+      FORMAT.verify(input, twice, OTHER.key().publicKey());
+      rejects(INPUT, "--add-signature", () -> prepare(FORMAT, once));
+      rejects(INPUT, "changed after", () -> prepare(adding, changed(once)));
+    }
+    Path installer = sign(FORMAT, KEY, file(sample("setup.msi")));
+    rejects(INPUT, "one signature", () -> prepare(adding, installer));
+  }
+
+  @Test
+  void unfitFilesAndOptionsAreRefusedBeforeTheRequest() throws IOException {
+    for (String name : SAMPLES) {
+      byte[] whole = sample(name);
+      rejects(
+          INPUT, "damaged", () -> prepare(FORMAT, file(Arrays.copyOf(whole, whole.length - 1))));
+    }
+    Path office = folder.resolve("letter.doc");
+    POIFSFileSystem.create(office.toFile()).close();
+    for (Path foreign : List.of(office, file(new byte[0]), patched("boot.efi", 128, 'N'))) {
+      rejects(INPUT, "is no EXE", () -> prepare(FORMAT, foreign));
+    }
+    rejects(INPUT, "gaps", () -> prepare(FORMAT, patched("boot.efi", FIRST_SECTION_SIZE + 1, 1)));
+    FileFormat sha512 = FORMAT.withAlgorithm(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512);
+    rejects(INPUT, "only SHA-256", () -> prepare(sha512, file(sample("boot.efi"))));
+    rejects(INPUT, "one line", () -> prepare(FORMAT.withOption("description", "a\nb"), program()));
+    List<X509Certificate> tls = List.of(Signings.certificate(KEY, KeyPurposeId.id_kp_serverAuth));
+    rejects(
+        INPUT,
+        "codeSigning",
+        () ->
+            prepare(new FileFormat("authenticode", FORMAT.algorithm(), tls, Map.of()), program()));
+  }
+
+  @Test
+  void aDamagedFileIsRefusedBeforeTheRequestOrNotAtAll() throws IOException {
+    Random random = new Random(1);
+    for (String name : SAMPLES) {
+      int refused = 0;
+      for (int round = 0; round < 150; round++) {
+        byte[] bytes = sample(name);
+        for (int i = 0; i < 8; i++) {
+          bytes[random.nextInt(bytes.length)] = (byte) (random.nextInt(24) - 4);
+        }
+        Path input = file(bytes);
+        try {
+          prepare(FORMAT, input);
+          Signings.rehearse(FORMAT, input);
+        } catch (FormatException e) {
+          refused++;
+          continue;
+        }
+        FORMAT.verify(input, sign(FORMAT, KEY, input), PUBLIC);
+      }
+      assertThat(refused).isBetween(1, 149);
+    }
+  }
+}

@@ -1,0 +1,268 @@
+package io.countersign.client.internal.authenticode;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.StagedFile;
+import io.countersign.client.internal.cms.SignedDataWriter;
+import io.countersign.client.internal.format.Derived;
+import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.Terms;
+import io.countersign.client.internal.format.WithEvidence;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.security.cert.CertificateParsingException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.RSAPublicKey;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.cms.ContentInfo;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+
+/** A signed copy of a Windows or UEFI binary. The ring signs the {@link Spc.Attributes}. */
+public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
+  private static final String ADD = "add-signature";
+  private static final String DESCRIPTION = "description";
+  private static final String DIGEST = "digest";
+  private static final Pattern PLAIN_LINE = Pattern.compile("[^\\p{C}\\p{Zl}\\p{Zp}]{1,100}");
+
+  /** A batch of a ring without subjects has the description nowhere but in the entry's name. */
+  private static final Pattern NAMED = Pattern.compile(" \\(Authenticode: (.+)\\)\\z");
+
+  @Override
+  public String name() {
+    return "authenticode";
+  }
+
+  @Override
+  public String output(String input) {
+    return SignatureFormat.signedCopy(input);
+  }
+
+  @Override
+  public boolean embeds() {
+    return true;
+  }
+
+  @Override
+  public Set<String> parameters() {
+    return Set.of(FormatOptions.CERTIFICATE, FormatOptions.TIMESTAMP_URL, DESCRIPTION, ADD);
+  }
+
+  @Override
+  public Derived derive(Path input, Terms terms) throws IOException {
+    String hash = terms.algorithm().hashAlgorithm();
+    Optional<String> description = Optional.ofNullable(terms.parameters().get(DESCRIPTION));
+    try (FileBytes file = new FileBytes(input)) {
+      Binary binary = Binary.of(file);
+      Octets digest = binary.digest(hash);
+      Map<String, String> parameters = new HashMap<>();
+      parameters.put("type", binary.type().name().toLowerCase(Locale.ROOT));
+      parameters.put(DIGEST, digest.hex());
+      description.ifPresent(text -> parameters.put(DESCRIPTION, text));
+      byte[] signed = attributes(binary, hash, digest, description).encoded();
+      String name =
+          description
+              .map(text -> DetachedSignatures.requestName(input, "Authenticode: " + text))
+              .orElse(String.valueOf(input.getFileName()));
+      return new Derived(ToBeSigned.of(name, "cms", terms.algorithm(), signed), parameters);
+    }
+  }
+
+  private static Spc.Attributes attributes(
+      Binary binary, String hash, Octets digest, Optional<String> description) throws IOException {
+    return Spc.Attributes.of(Spc.indirectData(binary.type(), hash, digest), hash, description);
+  }
+
+  @Override
+  public Prepared prepare(Path input, FormatOptions options) throws IOException {
+    options.requireRsa(name(), "give another --key");
+    options.refusePss("Authenticode");
+    SignedDataWriter.check("an Authenticode signature", options);
+    if (!options
+        .parameter(DESCRIPTION)
+        .map(text -> PLAIN_LINE.matcher(text).matches())
+        .orElse(true)) {
+      throw new FormatException("--description must be one line of 1 to 100 printable characters");
+    }
+    try (FileBytes file = new FileBytes(input)) {
+      Binary binary = Binary.of(file);
+      if (binary.type() != Binary.Type.UEFI) {
+        requireCodeSigning(options.chain().get(0));
+      } else if (options.algorithm() != SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256) {
+        throw file.refused("is a UEFI binary, and shim takes only SHA-256", "leave --hash out");
+      }
+      checkEarlierSignatures(binary, file, options);
+    }
+    Derived derived = derive(input, options.terms(options.withoutTimestamp().parameters()));
+    return derived.prepared(options.key().purposeFor("cms")).withState(derived.parameters());
+  }
+
+  private static void requireCodeSigning(X509Certificate own) {
+    List<String> purposes;
+    try {
+      purposes = own.getExtendedKeyUsage();
+    } catch (CertificateParsingException malformed) {
+      purposes = List.of();
+    }
+    if (purposes != null && !purposes.contains(KeyPurposeId.id_kp_codeSigning.getId())) {
+      throw new FormatException(
+          "the certificate's extended key usage lacks codeSigning: get a certificate for code signing");
+    }
+  }
+
+  private static void checkEarlierSignatures(Binary binary, FileBytes file, FormatOptions options)
+      throws IOException {
+    for (StoredSignature earlier : StoredSignature.allOf(binary, file)) {
+      if (binary.type() == Binary.Type.MSI) {
+        throw file.refused(
+            "is already signed, and an MSI takes one signature", "give the unsigned file");
+      }
+      if (options.parameter(ADD).isEmpty()) {
+        throw file.refused("is already signed", "give the unsigned file, or add --add-signature");
+      }
+      if (earlier.hash().isPresent() && !earlier.isFor(binary)) {
+        throw file.refused("was changed after it was signed", "give the unsigned file");
+      }
+    }
+  }
+
+  /**
+   * An unsigned PE file only grows at its end. Any other gets a blank signature in a trial copy.
+   */
+  @Override
+  public void rehearse(Path input, FormatOptions options, Path folder) throws IOException {
+    Embedder unused = SignedBinary.embedder();
+    String hash = options.algorithm().hashAlgorithm();
+    Octets digest = Octets.of(new byte[options.algorithm().digestLength()]);
+    int bits = ((RSAPublicKey) options.key().publicKey()).getModulus().bitLength();
+    try (FileBytes file = new FileBytes(input)) {
+      Binary binary = Binary.of(file);
+      ContentInfo blank =
+          Spc.signedData(
+              options,
+              Spc.indirectData(binary.type(), hash, digest),
+              new Spc.Attributes(digest, options.parameter(DESCRIPTION)).encoded(),
+              Octets.of(new byte[bits / Byte.SIZE]));
+      if (binary.type() == Binary.Type.MSI || !binary.signatures().isEmpty()) {
+        try (StagedFile copy = StagedFile.beside(folder.resolve("trial"))) {
+          SignedBinary.write(input, blank, copy.path());
+          file.require(hasSignature(copy.path()), "a signed copy would be unreadable");
+        }
+      }
+    }
+  }
+
+  private static boolean hasSignature(Path copy) throws IOException {
+    try {
+      return !SignedBinary.signatures(copy).isEmpty();
+    } catch (FormatException damaged) {
+      return false;
+    }
+  }
+
+  @Override
+  public void attach(
+      Path input, FormatOptions options, Prepared prepared, Octets signature, Path staged)
+      throws IOException {
+    String hash = options.algorithm().hashAlgorithm();
+    ASN1Sequence content;
+    try (FileBytes file = new FileBytes(input)) {
+      content =
+          Spc.indirectData(Binary.of(file).type(), hash, Octets.ofHex(prepared.state(DIGEST)));
+    }
+    SignedBinary.write(
+        input, Spc.signedData(options, content, prepared.content(), signature), staged);
+  }
+
+  @Override
+  public void attach(
+      Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
+      throws IOException {
+    try (StagedFile copy = StagedFile.beside(input)) {
+      attach(input, options, prepared, signature, copy.path());
+      Files.copy(copy.path(), out);
+    }
+  }
+
+  @Override
+  public boolean recognises(byte[] head) {
+    return PeImage.recognises(head) || CompoundFile.recognises(head);
+  }
+
+  @Override
+  public String verify(
+      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
+      throws IOException {
+    return "good Authenticode signature (" + SignedBinary.verify(signature, document, key) + ")";
+  }
+
+  @Override
+  public List<SignedBytes> signedBytes(Path signature) throws IOException {
+    return SignedBinary.signatures(signature).stream().map(StoredSignature::signed).toList();
+  }
+
+  @Override
+  public boolean covers(SignedBytes one, Optional<Path> document, Path signature)
+      throws IOException {
+    return isFor(one.input().toByteArray(), signature);
+  }
+
+  @Override
+  public Optional<List<String>> describe(byte[] signingInput) {
+    return Spc.Attributes.parse(signingInput)
+        .map(
+            signed ->
+                List.of(
+                    "an Authenticode signature of a Windows or UEFI binary",
+                    signed
+                        .description()
+                        .map(text -> "description: " + text)
+                        .orElse("no description")));
+  }
+
+  @Override
+  public boolean isFor(byte[] signingInput, Path document) throws IOException {
+    Optional<Spc.Attributes> signed = Spc.Attributes.parse(signingInput);
+    return signed.isPresent()
+        && attributesOf(document, signed.get().hash(), signed.get().description()).equals(signed);
+  }
+
+  @Override
+  public boolean isFor(SigningRequest request, Path document) throws IOException {
+    String hash = request.algorithm().hashAlgorithm();
+    Optional<String> description =
+        NAMED.matcher(request.name()).results().findFirst().map(name -> name.group(1));
+    Optional<Spc.Attributes> own = attributesOf(document, hash, description);
+    if (own.isEmpty()) {
+      return false;
+    }
+    byte[] signed = own.get().encoded();
+    return request.matches(signed.length, DocumentDigests.hash(hash, signed));
+  }
+
+  private static Optional<Spc.Attributes> attributesOf(
+      Path document, String hash, Optional<String> description) throws IOException {
+    try (FileBytes file = new FileBytes(document)) {
+      Binary binary = Binary.of(file);
+      return Optional.of(attributes(binary, hash, binary.digest(hash), description));
+    } catch (FormatException damagedOrForeign) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package io.countersign.client.internal.authenticode;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.DocumentDigests;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.util.List;
+
+/**
+ * A file that can hold Authenticode signatures, open for reading. Approvers' nodes read these too,
+ * and have no Jsign.
+ */
+sealed interface Binary permits PeImage, MsiPackage {
+  int MAX_SIGNATURE_BYTES = 1024 * 1024;
+
+  enum Type {
+    EXE,
+    DLL,
+    UEFI,
+    MSI
+  }
+
+  /**
+   * @throws FormatException if the file is damaged or of another kind
+   */
+  static Binary of(FileBytes file) throws IOException {
+    byte[] head = file.head();
+    if (PeImage.recognises(head)) {
+      return new PeImage(file);
+    }
+    if (CompoundFile.recognises(head)) {
+      return new MsiPackage(file);
+    }
+    throw file.foreign();
+  }
+
+  Type type();
+
+  /** Feeds in all that a signature covers. Adding a signature does not change it. */
+  void digest(MessageDigest digest) throws IOException;
+
+  default Octets digest(String hash) throws IOException {
+    MessageDigest digest = DocumentDigests.digest(hash);
+    digest(digest);
+    return Octets.of(digest.digest());
+  }
+
+  /** Returns each stored ContentInfo, with any padding. */
+  List<byte[]> signatures() throws IOException;
+}
