@@ -5,6 +5,7 @@
 steps=(
   ring
   search
+  rpm
 )
 people=$work/people
 approvers='pia ravi'

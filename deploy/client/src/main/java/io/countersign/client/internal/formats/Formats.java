@@ -8,6 +8,7 @@ import io.countersign.client.internal.jws.JwsFormat;
 import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.client.internal.openpgp.ClearSignedFormat;
 import io.countersign.client.internal.openpgp.OpenPgpFormat;
+import io.countersign.client.internal.openpgp.RpmFormat;
 import io.countersign.client.internal.sigstore.SigstoreFormat;
 import io.countersign.client.internal.ssh.SshSigFormat;
 import io.countersign.client.internal.timestamp.TimeStampFormat;
@@ -23,6 +24,8 @@ public final class Formats {
           new JwsFormat(),
           new JarFormat(),
           new AuthenticodeFormat(),
+          // Its signing input is that of an OpenPGP signature too.
+          new RpmFormat(),
           new OpenPgpFormat(),
           new ClearSignedFormat(),
           new SshSigFormat(),

@@ -41,9 +41,9 @@ import org.bouncycastle.openpgp.PGPException;
 import org.bouncycastle.openpgp.PGPSignature;
 
 /**
- * The signing input of both OpenPGP formats: the document's data and then a {@link Trailer}. A
- * large one is not enclosed, so the subject carries what an approver needs to rebuild the trailer.
- * The request's name does too, for rings without subjects.
+ * The signing input of the OpenPGP formats: the document's data and then a {@link Trailer}. A large
+ * one is not enclosed, so the subject carries what an approver needs to rebuild the trailer. The
+ * request's name does too, for rings without subjects.
  */
 abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
   private static final String FINGERPRINT = "fingerprint";
@@ -133,9 +133,12 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
 
   @Override
   public Derived derive(Path file, Terms terms) throws IOException {
-    Trailer trailer =
-        stated(terms.algorithm(), terms.time(), terms.require(FINGERPRINT, "[0-9A-F]{40}"));
+    Trailer trailer = stated(terms);
     return new Derived(toBeSigned(file, trailer), parameters(trailer));
+  }
+
+  Trailer stated(Terms terms) {
+    return stated(terms.algorithm(), terms.time(), terms.require(FINGERPRINT, "[0-9A-F]{40}"));
   }
 
   private Trailer stated(SignatureAlgorithm algorithm, Instant time, String fingerprint) {
@@ -165,8 +168,13 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
   }
 
   private ToBeSigned toBeSigned(Path input, Trailer trailer) throws IOException {
+    return toBeSigned(input, data(input), trailer);
+  }
+
+  /** Closes the data. */
+  ToBeSigned toBeSigned(Path input, InputStream data, Trailer trailer) throws IOException {
     try (InputStream all =
-        new SequenceInputStream(data(input), new ByteArrayInputStream(trailer.bytes()))) {
+        new SequenceInputStream(data, new ByteArrayInputStream(trailer.bytes()))) {
       return trailer.message(
           ToBeSigned.read(requestName(input, trailer), trailer.algorithm(), all));
     }
@@ -224,7 +232,7 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
     }
   }
 
-  private Optional<Trailer> ownTrailer(byte[] signingInput) {
+  Optional<Trailer> ownTrailer(byte[] signingInput) {
     return Trailer.ending(signingInput)
         .filter(trailer -> trailer.type() == type && KeyType.of(trailer.algorithm()).signsDigest());
   }
