@@ -53,10 +53,31 @@ final class CompromisedKeys {
 
   /** Notes the compromises of the stored CRL, which an earlier release may have written. */
   void catchUp(Ring.KeySet key, CaEntry crl) throws IOException {
+    if (!noted.containsKey(folderOf(key))) {
+      storage.forEachName(folderOf(key), name -> noteAgain(key, name));
+    }
     Octets hash = crl.der().sha256();
     if (!hash.equals(noted.getOrDefault(folderOf(key), Octets.EMPTY))) {
       note(key, compromises(crl));
       noted.put(folderOf(key), hash);
+    }
+  }
+
+  /** Release 0.4.0 gave an RSA key another fingerprint if it was not labelled in the usual way. */
+  private void noteAgain(Ring.KeySet key, String name) throws IOException {
+    Optional<byte[]> stored =
+        storage
+            .read(folderOf(key), name)
+            .filter(bytes -> Inventory.row(CertificateType.X509, bytes).isPresent());
+    if (stored.isPresent()) {
+      keep(key, CertificateType.X509, CaEntry.decode("a certificate", stored.get()));
+    }
+  }
+
+  private void keep(Ring.KeySet key, CertificateType type, CaEntry entry) throws IOException {
+    String name = type.facts(entry.der()).subjectKey().hex();
+    if (storage.read(folderOf(key), name).isEmpty()) {
+      storage.write(folderOf(key), name, entry.encode());
     }
   }
 
@@ -82,10 +103,7 @@ final class CompromisedKeys {
         Optional<CaEntry> entry = intact(key, type, revoked.getKey());
         if (entry.isPresent()
             && (revoked.getValue() == CRLReason.keyCompromise || isAuthority(entry.get()))) {
-          String name = type.facts(entry.get().der()).subjectKey().hex();
-          if (storage.read(folderOf(key), name).isEmpty()) {
-            storage.write(folderOf(key), name, entry.get().encode());
-          }
+          keep(key, type, entry.get());
         }
       }
     }

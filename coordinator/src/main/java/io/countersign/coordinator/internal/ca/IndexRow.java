@@ -13,7 +13,7 @@ import java.util.stream.LongStream;
 
 /**
  * One certificate's index entry: its expiry, and hashes of its names and key. Changing the hashes
- * needs a new {@link IndexSegment#VERSION}, and a new version of {@link ArchiveFile}.
+ * needs a new {@link IndexSegment#VERSION}, and an {@link ArchiveFile} keeps the earlier ones.
  */
 final class IndexRow {
   private final long notAfter;

@@ -26,7 +26,7 @@ import java.util.zip.CRC32C;
  * offsets of the names, the sorted terms with a row in their low bits, and the names.
  */
 final class IndexSegment {
-  static final int VERSION = 1;
+  static final int VERSION = 2;
 
   /** A power of two. */
   static final int ROWS = 1024;

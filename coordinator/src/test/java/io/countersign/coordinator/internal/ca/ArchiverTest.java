@@ -30,7 +30,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.DERNull;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.pkcs.RSAPublicKey;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.CRLReason;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,6 +47,10 @@ class ArchiverTest {
   private static final Duration KEPT = Duration.ofDays(30);
   private static final CertificateQuery LIVE = CertificateQuery.all(CertificateType.X509);
   private static final CertificateQuery ALL = LIVE.unexpiredAt(Instant.EPOCH);
+  private static final AlgorithmIdentifier USUAL =
+      new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE);
+  private static final AlgorithmIdentifier WITHOUT_NULL =
+      new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption);
 
   @TempDir private Path journal;
   private CaDatabase database;
@@ -307,6 +316,44 @@ class ArchiverTest {
         .hasMessageContaining("serial 1 ");
     sign(leaf(5, "fine.test", 99));
     sign(leaf(3, "stolen.test", 1));
+  }
+
+  private static SubjectPublicKeyInfo rsa(AlgorithmIdentifier label) throws IOException {
+    return new SubjectPublicKeyInfo(
+        label, new RSAPublicKey(BigInteger.ONE.setBit(2047), BigInteger.valueOf(65537)));
+  }
+
+  private static byte[] rsaLeaf(int serial, AlgorithmIdentifier label) throws IOException {
+    return content(BigInteger.valueOf(serial), "rsa.test", rsa(label), day(90));
+  }
+
+  @Test
+  void anRsaKeyIsTheSameUnderEveryLabel() throws IOException {
+    sign(rsaLeaf(1, WITHOUT_NULL));
+    sign(rsaLeaf(2, USUAL));
+    sign(rsaLeaf(3, new AlgorithmIdentifier(PKCSObjectIdentifiers.id_RSASSA_PSS)));
+    Octets key = Octets.of(rsa(USUAL).getEncoded()).sha256();
+    assertThat(found(LIVE.withSubjects(List.of(), List.of(), List.of(key))))
+        .containsExactly(1, 2, 3);
+    sign(TestCrls.crl(1, CRLReason.keyCompromise, LongStream.of(2)));
+    assertThatThrownBy(() -> sign(rsaLeaf(4, WITHOUT_NULL)))
+        .hasMessageStartingWith("ca:compromised-key");
+  }
+
+  @Test
+  void aCompromiseThatAnEarlierReleaseNotedUnderAnotherLabelCounts() throws IOException {
+    sign(TestCrls.crl(1));
+    new FileCaStorage(journal)
+        .write(
+            "compromised" + KEY.serial(),
+            Octets.of(rsa(WITHOUT_NULL).getEncoded()).sha256().hex(),
+            UnsignedCertificates.entry(rsaLeaf(1, WITHOUT_NULL)).encode());
+    restart();
+    archive(0);
+    for (AlgorithmIdentifier label : List.of(USUAL, WITHOUT_NULL)) {
+      assertThatThrownBy(() -> sign(rsaLeaf(2, label)))
+          .hasMessageStartingWith("ca:compromised-key");
+    }
   }
 
   @Test

@@ -41,6 +41,12 @@ public final class UnsignedCertificates {
   /** Returns a TBSCertificate with a common name, and by default that as its alternative name. */
   public static byte[] content(BigInteger serial, String host, Instant end, GeneralName... names)
       throws IOException {
+    return content(serial, host, key(host), end, names);
+  }
+
+  static byte[] content(
+      BigInteger serial, String host, SubjectPublicKeyInfo key, Instant end, GeneralName... names)
+      throws IOException {
     V3TBSCertificateGenerator certificate = new V3TBSCertificateGenerator();
     certificate.setSerialNumber(new ASN1Integer(serial));
     certificate.setSignature(Certificates.RS256);
@@ -48,7 +54,7 @@ public final class UnsignedCertificates {
     certificate.setSubject(new X500Name("CN=" + host));
     certificate.setStartDate(new Time(Date.from(Instant.EPOCH)));
     certificate.setEndDate(new Time(Date.from(end)));
-    certificate.setSubjectPublicKeyInfo(key(host));
+    certificate.setSubjectPublicKeyInfo(key);
     GeneralNames alternative =
         names.length == 0
             ? new GeneralNames(new GeneralName(GeneralName.dNSName, host))

@@ -15,12 +15,17 @@ import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.ASN1String;
+import org.bouncycastle.asn1.DERNull;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
+import org.bouncycastle.asn1.pkcs.RSAPublicKey;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.asn1.x509.TBSCertificate;
+import org.bouncycastle.asn1.x509.X509ObjectIdentifiers;
 import org.bouncycastle.asn1.x9.X9ObjectIdentifiers;
 import org.bouncycastle.crypto.ec.CustomNamedCurves;
 
@@ -61,10 +66,25 @@ public final class X509Facts {
 
   private static Octets fingerprint(SubjectPublicKeyInfo key) {
     try {
-      return Octets.of(readable(() -> uncompressed(key)).orElse(key).getEncoded(ASN1Encoding.DER))
+      return Octets.of(readable(() -> usual(key)).orElse(key).getEncoded(ASN1Encoding.DER))
           .sha256();
     } catch (IOException e) {
       throw new IllegalArgumentException("the subject's key has no encoding", e);
+    }
+  }
+
+  /** One key has one fingerprint, however its algorithm is labelled. */
+  private static SubjectPublicKeyInfo usual(SubjectPublicKeyInfo key) {
+    ASN1ObjectIdentifier type = key.getAlgorithm().getAlgorithm();
+    if (!type.on(PKCSObjectIdentifiers.pkcs_1) && !type.equals(X509ObjectIdentifiers.id_ea_rsa)) {
+      return uncompressed(key);
+    }
+    try {
+      return new SubjectPublicKeyInfo(
+          new AlgorithmIdentifier(PKCSObjectIdentifiers.rsaEncryption, DERNull.INSTANCE),
+          RSAPublicKey.getInstance(key.parsePublicKey()));
+    } catch (IOException noRsaKey) {
+      return key;
     }
   }
 
