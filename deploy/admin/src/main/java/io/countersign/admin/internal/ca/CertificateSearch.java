@@ -3,7 +3,7 @@ package io.countersign.admin.internal.ca;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
-import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.admin.internal.file.SubjectKeyFile;
 import io.countersign.client.ca.internal.Inventory;
 import io.countersign.client.ca.internal.NameText;
 import io.countersign.client.internal.ssh.SshFiles;
@@ -48,7 +48,7 @@ public final class CertificateSearch {
     }
     List<Octets> keys = new ArrayList<>();
     for (String key : subjectKeys) {
-      keys.add(fingerprint(type, key));
+      keys.addAll(fingerprints(type, key));
     }
     this.query = CertificateQuery.all(type).withSubjects(names, keyIds, keys);
     this.accounts = List.of();
@@ -98,12 +98,12 @@ public final class CertificateSearch {
     return serial.toString(type == CertificateType.SSH ? 10 : 16);
   }
 
-  private static Octets fingerprint(CertificateType type, String given) throws IOException {
+  private static List<Octets> fingerprints(CertificateType type, String given) throws IOException {
     if (given.matches(FINGERPRINT + "[A-Za-z0-9+/]{43}=?")) {
-      return Octets.of(Base64.getDecoder().decode(given.substring(FINGERPRINT.length())));
+      return List.of(Octets.of(Base64.getDecoder().decode(given.substring(FINGERPRINT.length()))));
     }
     if (given.matches("\\p{XDigit}{64}")) {
-      return Octets.ofHex(given.toLowerCase(Locale.ROOT));
+      return List.of(Octets.ofHex(given.toLowerCase(Locale.ROOT)));
     }
     if (given.startsWith(FINGERPRINT) || !Files.exists(Path.of(given))) {
       throw new AdminException(
@@ -112,9 +112,14 @@ public final class CertificateSearch {
               .formatted(NameText.shown(given)));
     }
     if (type == CertificateType.X509) {
-      return X509Facts.fingerprint(PublicKeyFile.readKeyInfo(Path.of(given)));
+      return SubjectKeyFile.read(Path.of(given)).stream().map(X509Facts::fingerprint).toList();
     }
-    Octets key = SshFiles.read(Path.of(given));
+    return SshFiles.readAll(Path.of(given)).stream()
+        .map(CertificateSearch::sshFingerprint)
+        .toList();
+  }
+
+  private static Octets sshFingerprint(Octets key) {
     return SshCertificate.resembles(key.toByteArray())
         ? SshCertificate.read(key.asBuffer()).key().sha256()
         : key.sha256();

@@ -86,14 +86,14 @@ public final class SshRevocations {
   }
 
   /**
-   * Adds the certificate in a file.
+   * Adds each certificate in a file.
    *
    * @throws IllegalArgumentException unless the key signed it
    */
   public void addCertificate(Path file, PublicKey authority) throws IOException {
-    Octets blob = SshFiles.read(file);
+    List<Octets> blobs = SshFiles.readAll(file);
     try {
-      add(blob, authority);
+      blobs.forEach(blob -> add(blob, authority));
     } catch (BufferUnderflowException e) {
       throw new IllegalArgumentException(file + " is damaged or cut: get it again", e);
     } catch (IllegalArgumentException e) {

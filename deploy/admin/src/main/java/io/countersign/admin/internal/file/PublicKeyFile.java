@@ -46,7 +46,7 @@ public final class PublicKeyFile {
       Pattern.compile("\\s*ssh-(?:rsa|ed25519)\\s+([A-Za-z0-9+/=]+)");
 
   /** Control characters, of which DER's tags are some. Its first byte is the digit 0. */
-  private static final Pattern BINARY = Pattern.compile("[\\x00-\\x08]");
+  static final Pattern BINARY = Pattern.compile("[\\x00-\\x08]");
 
   private static final int MAX_BYTES = 64 * 1024;
 
@@ -108,26 +108,6 @@ public final class PublicKeyFile {
       return readRsa(file);
     }
     return readRsa(file);
-  }
-
-  /**
-   * Reads the {@code SubjectPublicKeyInfo} of a key, certificate or request with any algorithm.
-   *
-   * @throws AdminException if the file holds none
-   */
-  public static byte[] readKeyInfo(Path file) throws IOException {
-    byte[] bytes = TextFile.bytes(file, MAX_BYTES);
-    String text = new String(bytes, StandardCharsets.ISO_8859_1);
-    Matcher pem = PEM.matcher(text);
-    try {
-      return KeyStructures.encodedKeyInfo(
-          !BINARY.matcher(text).find() && pem.find()
-              ? Base64.getMimeDecoder().decode(pem.group(1))
-              : bytes);
-    } catch (IOException | RuntimeException | StackOverflowError anotherForm) {
-      // The ASN.1 library throws many unchecked exception types for unexpected structures.
-      return read(file).getEncoded();
-    }
   }
 
   private static PublicKey readRsa(Path file) throws IOException {

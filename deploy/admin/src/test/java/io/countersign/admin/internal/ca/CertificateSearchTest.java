@@ -20,10 +20,17 @@ import java.security.KeyPairGenerator;
 import java.security.Signature;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -153,6 +160,67 @@ class CertificateSearchTest {
 
   private void check(Inventory at, String serial) throws InterruptedException {
     UnknownSshSerials.check(at, List.of(new BigInteger(serial)), said::add);
+  }
+
+  @Test
+  void everyOpenSshCertificateOfAFileCounts() throws Exception {
+    String two =
+        file(
+            SshEncoding.line(stored.get(0).get("certificate").toByteArray())
+                + "\r\n# lost\n"
+                + SshEncoding.line(stored.get(2).get("certificate").toByteArray()));
+    assertThat(revoked(NONE, NONE, List.of(two))).containsExactly(1L, 3L);
+    SshRevocations named = new SshRevocations();
+    named.addCertificate(Path.of(two), authority.getPublic());
+    assertThat(named.serials()).map(BigInteger::intValue).containsExactly(1, 3);
+    String quoted = file(Files.readString(Path.of(two)).replace("lost\n", "lost\n> "));
+    assertThatThrownBy(() -> revoked(NONE, NONE, List.of(quoted)))
+        .hasMessageContaining("other text in front");
+  }
+
+  @Test
+  void everyKeyOfAFileCountsExceptThoseOfAChain() throws Exception {
+    String root = certificate(1, 1, true);
+    String sub = certificate(2, 1, true);
+    String leaves = certificate(3, 2, false) + certificate(4, 2, false);
+    assertThat(keysIn(leaves)).containsExactly(hash(3), hash(4));
+    assertThat(keysIn(root + leaves)).containsExactly(hash(3), hash(4));
+    assertThat(keysIn(root + sub)).containsExactly(hash(2));
+    assertThat(keysIn(root)).containsExactly(hash(1));
+    assertThat(keysIn(PublicKeyFile.pem("PUBLIC KEY", info(5).getEncoded()) + leaves + sub))
+        .containsExactly(hash(5), hash(3), hash(4));
+    assertThatThrownBy(() -> keysIn(leaves.substring(0, leaves.length() - 60)))
+        .hasMessageContaining("incomplete");
+  }
+
+  private List<Octets> keysIn(String content) throws Exception {
+    return new CertificateSearch(CertificateType.X509, NONE, NONE, List.of(file(content)))
+        .query()
+        .subjectKeys();
+  }
+
+  private static SubjectPublicKeyInfo info(int holder) throws Exception {
+    return SubjectPublicKeyInfo.getInstance(OpenSsh.publicKey(holder).getEncoded());
+  }
+
+  private static Octets hash(int holder) throws Exception {
+    return Octets.of(info(holder).getEncoded()).sha256();
+  }
+
+  private String certificate(int holder, int issuer, boolean ca) throws Exception {
+    Date date = Date.from(Instant.EPOCH);
+    return PublicKeyFile.pem(
+        "CERTIFICATE",
+        new X509v3CertificateBuilder(
+                new X500Name("CN=" + issuer),
+                BigInteger.ONE,
+                date,
+                date,
+                new X500Name("CN=" + holder),
+                info(holder))
+            .addExtension(Extension.basicConstraints, true, new BasicConstraints(ca))
+            .build(new JcaContentSignerBuilder("Ed25519").build(authority.getPrivate()))
+            .getEncoded());
   }
 
   @Test

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -24,6 +23,7 @@ public final class SshFiles {
   /** Also finds a key with something in front of it, except in a comment. */
   private static final Pattern ANY_LINE = Pattern.compile("(?m)^\\h*+(?!#).*?" + KEY);
 
+  private static final Pattern BLOCK_START = Pattern.compile("---- BEGIN SSH2");
   private static final Pattern BLOCK =
       Pattern.compile("(?m)^(AAAA[\\w+/=\\s]++)---- END SSH2 PUBLIC KEY");
 
@@ -75,23 +75,57 @@ public final class SshFiles {
    * @throws IllegalArgumentException if it has none or several
    */
   public static Octets read(Path file) throws IOException {
+    String text = text(file);
+    if (count(text) > 1) {
+      throw new IllegalArgumentException(
+          "%s holds %d OpenSSH keys or certificates: give one .pub file"
+              .formatted(file, count(text)));
+    }
+    return all(file, text).get(0);
+  }
+
+  /**
+   * Returns every key and certificate in a file.
+   *
+   * @throws IllegalArgumentException if it has none, or one cannot be read
+   */
+  public static List<Octets> readAll(Path file) throws IOException {
+    String text = text(file);
+    if (isBlocks(text) && LINE.matcher(text).find()) {
+      throw new IllegalArgumentException(
+          file + " mixes OpenSSH's form of keys with PuTTY's: put them into two files");
+    }
+    return all(file, text);
+  }
+
+  private static String text(Path file) throws IOException {
     byte[] bytes = TextFile.bytes(file, MAX_BYTES);
     if (bytes.length > MAX_BYTES) {
       throw new IllegalArgumentException(file + " has more than 128 KiB: give one .pub file");
     }
-    String text = new String(bytes, StandardCharsets.UTF_8);
-    boolean block = text.contains("---- BEGIN SSH2");
-    long count = (block ? BLOCK : ANY_LINE).matcher(text).results().count();
-    if (count > 1) {
-      throw new IllegalArgumentException(
-          "%s holds %d OpenSSH keys or certificates: give one .pub file".formatted(file, count));
-    }
-    Matcher found = (block ? BLOCK : LINE).matcher(text);
-    if (!found.find()) {
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+
+  private static long count(String text) {
+    return (isBlocks(text) ? BLOCK_START : ANY_LINE).matcher(text).results().count();
+  }
+
+  private static boolean isBlocks(String text) {
+    return BLOCK_START.matcher(text).find();
+  }
+
+  private static List<Octets> all(Path file, String text) {
+    List<String> found =
+        (isBlocks(text) ? BLOCK : LINE).matcher(text).results().map(key -> key.group(1)).toList();
+    if (found.isEmpty() || found.size() < count(text)) {
       throw new IllegalArgumentException(file + " " + mistake(text));
     }
+    return found.stream().map(key -> decoded(file, key)).toList();
+  }
+
+  private static Octets decoded(Path file, String base64) {
     try {
-      Octets blob = Octets.of(Base64.getMimeDecoder().decode(found.group(1)));
+      Octets blob = Octets.of(Base64.getMimeDecoder().decode(base64));
       String unusedType = SshEncoding.text(blob.asBuffer());
       return blob;
     } catch (IllegalArgumentException | BufferUnderflowException e) {
