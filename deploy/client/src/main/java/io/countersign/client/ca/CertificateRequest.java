@@ -75,7 +75,17 @@ public final class CertificateRequest {
           "the request's key is a compressed point. The certificate has the same key uncompressed,"
               + " which all verifiers read");
     }
-    return new CertificateRequest(key, csr.subject(), requested.names(), remarks);
+    List<String> names = new ArrayList<>(requested.names());
+    for (String common : Names.commonNames(csr.subject())) {
+      // step writes any common name as a DNS name. A mistyped host is kept, and refused later.
+      if (!Names.isDnsName(common.strip())
+          && !common.matches("\\S+\\.\\S+")
+          && names.removeIf(("DNS:" + common)::equals)) {
+        remarks.add(
+            "the request repeats its common name as a DNS name. It is none, so that name is left out");
+      }
+    }
+    return new CertificateRequest(key, csr.subject(), names, remarks);
   }
 
   /**

@@ -259,6 +259,23 @@ class ForeignInputTest {
   }
 
   @Test
+  void aCommonNameThatIsRepeatedAsADnsNameIsLeftOutUnlessItIsOne() throws Exception {
+    importUnder();
+    CertificateRequest repeated = request(DESK, extensions(STANDARD, names(dns("Front Desk"))));
+    assertThat(issue(repeated).getSubjectAlternativeNames()).isNull();
+    assertThat(notes).anyMatch(note -> note.contains("repeats its common name"));
+    CertificateRequest host =
+        request(new X500Name("CN=a.org"), extensions(STANDARD, names(dns("a.org"))));
+    assertThat(issue(host).getSubjectAlternativeNames()).containsExactly(List.of(2, "a.org"));
+    refused(
+        "is not a DNS name",
+        () -> issue(request(DESK, extensions(STANDARD, names(dns("Back Desk"))))));
+    refused(
+        "needs a DNS name",
+        () -> ca.issue(repeated, CertificateOptions.of(Profile.SERVER)).run(Duration.ZERO));
+  }
+
+  @Test
   void aDecimalSerialNumberNeverRevokesAnotherNumber() throws Exception {
     importUnder();
     BigInteger serial = issue(request(DESK)).getSerialNumber();
