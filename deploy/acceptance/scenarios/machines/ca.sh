@@ -14,7 +14,7 @@ says '[1-9]' 'already the CA' cs ca init --subject 'CN=Another Root' -o another.
 
 says 0 sub.csr cs ca csr --key sub --subject 'CN=Example Issuing CA,O=Example,C=DE' -o sub.csr
 says 0 'verify OK' openssl req -in sub.csr -verify -noout
-says 0 'sub is now a subordinate' cs ca issue sub.csr --profile intermediate --permit-dns example.com -o sub.pem
+says 0 'sub is now a subordinate' cs ca issue sub.csr --profile intermediate --permit-dns example.com --permit-ip 192.0.2.0/24 -o sub.pem
 must openssl crl2pkcs7 -nocrl -certfile root.pem -certfile sub.pem -outform DER -out answer.p7b
 says 0 'key sub is a CA' cs ca import answer.p7b sub.pem --key sub
 

@@ -10,7 +10,8 @@ import java.util.OptionalInt;
  *
  * @param lifetime if empty, the profile's default, shortened to what the issuer's chain allows
  * @param pathLength for an intermediate: how many more CAs may follow it; 0 if empty
- * @param permittedDomains for an intermediate: if any, it may certify only DNS names in them
+ * @param permittedDomains for an intermediate: if any, it may certify only DNS names in them.
+ *     Further entries such as {@code IP:10.0.0.0/8} or {@code IP:none} limit its IP addresses
  * @param crlUrls where the issuer's CRL is published
  * @param ocspUrls where the issuer's OCSP responses are served
  * @param issuerUrls where the issuer's certificate is published

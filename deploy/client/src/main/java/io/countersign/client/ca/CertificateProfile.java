@@ -96,7 +96,7 @@ public final class CertificateProfile {
             kind(),
             given.lifetime().or(options::lifetime),
             given.pathLength().isPresent() ? given.pathLength() : options.pathLength(),
-            either(given.permittedDomains(), options.permittedDomains()),
+            PermittedNames.replacing(options.permittedDomains(), given.permittedDomains()),
             either(given.crlUrls(), options.crlUrls()),
             either(given.ocspUrls(), options.ocspUrls()),
             either(given.issuerUrls(), options.issuerUrls())));

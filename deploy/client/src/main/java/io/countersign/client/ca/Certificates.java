@@ -31,7 +31,6 @@ import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.Extensions;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.asn1.x509.GeneralSubtree;
 import org.bouncycastle.asn1.x509.KeyUsage;
 import org.bouncycastle.asn1.x509.NameConstraints;
 import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
@@ -241,13 +240,8 @@ final class Certificates {
           constraints ->
               extensions.add(Der.extension(Extension.nameConstraints, true, constraints)));
     } else {
-      GeneralSubtree[] permitted =
-          options.permittedDomains().stream()
-              .map(Names::domain)
-              .map(GeneralSubtree::new)
-              .toArray(GeneralSubtree[]::new);
-      extensions.add(
-          Der.extension(Extension.nameConstraints, true, new NameConstraints(permitted, null)));
+      NameConstraints own = PermittedNames.of(options.permittedDomains()).constraints();
+      extensions.add(Der.extension(Extension.nameConstraints, true, own));
     }
     return extensions;
   }

@@ -3,6 +3,7 @@ package io.countersign.client.ca;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.limits.CaUrls;
 import io.countersign.protocol.internal.policy.NameLimits;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.NameConstraints;
 
 /** Issues a certificate. The result is that certificate, followed by the issuer's chain. */
@@ -59,13 +61,31 @@ record IssuePlan(
     Optional<NameConstraints> inherited =
         NameLimits.of(ring.limits(database.key().name())).constraints();
     Duration early = Certificates.early(ring.limits(database.key().name()));
+    CertificateProfile whole = closingAddresses(withUrls(), notes);
     byte[] content =
-        Certificates.issued(issuer, inherited, request, withUrls(), serial, early, clock.instant());
+        Certificates.issued(issuer, inherited, request, whole, serial, early, clock.instant());
     profile.policies().check(issuer, notes);
     describe(issuer, Certificates.preview(content), notes);
     String subject = request.subject().isEmpty() ? request.names().get(0) : request.subject();
     return Plan.item(
         database.key(), profile.name() + " certificate for " + subject, "x509", content, Map.of());
+  }
+
+  /**
+   * Scripts for rings of earlier releases may rely on an intermediate that certifies any address.
+   */
+  private CertificateProfile closingAddresses(CertificateProfile given, Consumer<String> notes) {
+    if (!PermittedNames.of(given.options().permittedDomains()).leavesAddressesOpen()) {
+      return given;
+    }
+    if (!Feature.SAFE_DEFAULTS.in(ring.recordVersion())) {
+      notes.accept(
+          "warning: the intermediate can certify any IP address: add --permit-ip none, or the ranges that it needs");
+      return given;
+    }
+    notes.accept("the intermediate can certify no IP address; --permit-ip allows a range");
+    return given.with(
+        CertificateOptions.of(given.kind()).withPermittedDomains(List.of(PermittedNames.NONE)));
   }
 
   /** Returns the profile, with the key's own URLs where it has none. */
@@ -96,9 +116,9 @@ record IssuePlan(
     deadline(certificate)
         .ifPresent(
             time -> notes.accept("the key's max-backdating allows it to be signed until " + time));
-    for (String domain : profile.options().permittedDomains()) {
+    for (GeneralName domain : PermittedNames.of(profile.options().permittedDomains()).domains()) {
       try {
-        issuer.requirePermitted(Names.domain(domain), "some or all names in " + domain);
+        issuer.requirePermitted(domain, "some or all names in " + domain.getName());
       } catch (IllegalArgumentException e) {
         // A domain may be wider than the chain's, and then works for the part that they share.
         notes.accept("warning: " + e.getMessage());

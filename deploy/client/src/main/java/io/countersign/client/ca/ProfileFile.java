@@ -34,7 +34,8 @@ final class ProfileFile {
           "issuer-urls",
           "ca",
           "path-length",
-          "permit-dns");
+          "permit-dns",
+          "permit-ip");
 
   private ProfileFile() {}
 
@@ -102,8 +103,9 @@ final class ProfileFile {
         ca || !(block.containsKey("path-length") || block.containsKey("permit-dns")),
         "path-length and permit-dns are for a CA: add ca = true, or remove them");
     Usages usages = Usages.parse(texts(block, "usages"), texts(block, "key-usages"), ca);
-    List<String> domains = texts(block, "permit-dns");
-    domains.forEach(Names::domain);
+    List<String> domains = new ArrayList<>(texts(block, "permit-dns"));
+    texts(block, "permit-ip").forEach(range -> domains.add(PermittedNames.IP + range));
+    PermittedNames unused = PermittedNames.of(domains);
     return new CertificateProfile(
         name,
         usages,

@@ -7,6 +7,7 @@ import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
 import io.countersign.client.ca.internal.CertificateListing;
 import io.countersign.client.ca.internal.CertificateListing.State;
+import io.countersign.client.ca.internal.Constraints;
 import io.countersign.client.ca.internal.Drafts;
 import io.countersign.client.ca.internal.OcspStatus;
 import io.countersign.client.ca.internal.Searches;
@@ -765,6 +766,44 @@ class CertificateAuthorityTest {
     assertThat(ca.ocspDue(files::get, margin)).containsExactly(two);
     assertThat(on("ca", 91).ocspDue(files::get, margin)).isEmpty();
     refused("has expired", () -> done(on("ca", 91).ocsp(due, WEEK)));
+  }
+
+  @Test
+  void permittedDomainsExcludeIpAddressesFromRecordVersion5() {
+    CertificateOptions options = INTERMEDIATE.withPermittedDomains(List.of("example.com"));
+    for (int version : List.of(4, 5)) {
+      ring.recordVersion = version;
+      Constraints constraints =
+          Constraints.of(done(ca.issue(KEY.withSubject("CN=Sub"), options)).get(0));
+      assertThat(constraints.allow(Names.alternative("IP:192.0.2.1"))).isEqualTo(version == 4);
+      assertThat(constraints.allow(Names.alternative("DNS:example.org"))).isFalse();
+    }
+  }
+
+  @Test
+  void aSubordinateIsHeldToItsIpAddresses() {
+    CertificateRequest request = KEY.withSubject("CN=Sub");
+    Map<String, List<String>> allowed =
+        Map.of(
+            "IP:none",
+            List.of(),
+            "IP:10.0.0.0/8",
+            List.of("10.1.2.3"),
+            "IP:2001:db8::1",
+            List.of("2001:db8::1"));
+    allowed.forEach(
+        (range, addresses) -> {
+          CertificateOptions options =
+              INTERMEDIATE.withPermittedDomains(List.of("example.com", range));
+          Constraints constraints = Constraints.of(done(ca.issue(request, options)).get(0));
+          assertThat(List.of("10.1.2.3", "192.0.2.1", "2001:db8::1", "::1"))
+              .filteredOn(address -> constraints.allow(Names.alternative("IP:" + address)))
+              .isEqualTo(addresses);
+        });
+    assertThat(PermittedNames.replacing(List.of("a.org", "IP:none"), List.of("b.org")))
+        .containsExactly("b.org", "IP:none");
+    refused("--permit-dns too", () -> PermittedNames.of(List.of("IP:10.0.0.0/8")));
+    refused("either none or", () -> PermittedNames.of(List.of("a.org", "IP:none", "IP:10.0.0.1")));
   }
 
   @Test

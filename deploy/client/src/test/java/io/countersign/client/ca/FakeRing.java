@@ -31,6 +31,7 @@ final class FakeRing implements CaRing {
   /** Answers by path. */
   final TreeMap<String, Object> stored = new TreeMap<>();
 
+  int recordVersion = 4;
   boolean hasDatabase = true;
 
   /** Serial numbers, in hexadecimal, whose entries the database cannot read. */
@@ -66,6 +67,11 @@ final class FakeRing implements CaRing {
   @Override
   public AccessPolicy.Limits limits(String key) {
     return limits;
+  }
+
+  @Override
+  public int recordVersion() {
+    return recordVersion;
   }
 
   @Override

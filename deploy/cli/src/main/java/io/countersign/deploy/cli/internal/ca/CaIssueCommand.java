@@ -119,6 +119,13 @@ final class CaIssueCommand implements Callable<Integer> {
   private List<String> domains = new ArrayList<>();
 
   @Option(
+      names = "--permit-ip",
+      paramLabel = "RANGE",
+      description =
+          "With --permit-dns: limit its IP addresses to this range, such as 10.0.0.0/8, or to none. May be repeated.")
+  private List<String> ranges = new ArrayList<>();
+
+  @Option(
       names = "--crl-url",
       paramLabel = "URL",
       description = "Where this CA's CRL is published. May be repeated.")
@@ -197,7 +204,7 @@ final class CaIssueCommand implements Callable<Integer> {
             profile.kind(),
             Optional.ofNullable(lifetime),
             pathLength == null ? OptionalInt.empty() : OptionalInt.of(pathLength),
-            domains,
+            Stream.concat(domains.stream(), ranges.stream().map("IP:"::concat)).toList(),
             crlUrls,
             ocspUrls,
             issuerUrls);
@@ -223,7 +230,8 @@ final class CaIssueCommand implements Callable<Integer> {
             || profileFile != null
             || pathLength != null
             || !forKey.isEmpty()
-            || !Stream.of(names, domains, crlUrls, ocspUrls, issuerUrls).allMatch(List::isEmpty);
+            || !Stream.of(names, domains, ranges, crlUrls, ocspUrls, issuerUrls)
+                .allMatch(List::isEmpty);
     if (file == null
         || principals.isEmpty()
         || forX509
