@@ -39,7 +39,7 @@ async function look(name) {
     await page.setViewportSize({ width, height: 800 });
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} scrolls sideways`);
     const { SCREENSHOTS } = process.env;
-    if (SCREENSHOTS) await page.screenshot({ path: join(SCREENSHOTS, `${name}-${width}.png`), fullPage: !name.endsWith('dialog') });
+    if (SCREENSHOTS) await page.screenshot({ path: join(SCREENSHOTS, `${name}-${width}.png`), fullPage: !/dialog$|screen$/.test(name) });
   }
 }
 
@@ -71,6 +71,22 @@ test('a colleague’s refusal is on a phone’s first screen and in the dialog, 
     await page.locator('dialog').waitFor({ state: 'detached' });
   }
   assert.deepEqual(ring.received, []);
+});
+
+test('a phone’s first screen has the decision, and six entries lead to all pages', async () => {
+  await page.setViewportSize({ width: 375, height: 667 });
+  await open(ring.ask('SHA256SUMS', SUMS.repeat(15), { v: 2, note: NOTE }));
+  const { y, height } = await page.getByRole('button', { name: 'Approve', exact: true }).boundingBox();
+  assert.ok(y + height <= 667, `Approve is at ${y}`);
+  await look('first-screen');
+  const reached = new Set();
+  const targets = (name) => page.getByRole('navigation', { name }).getByRole('link').evaluateAll((all) => all.map(({ hash }) => hash.slice(2)));
+  const entries = await targets('Pages');
+  for (const entry of entries) {
+    await visit(entry);
+    for (const path of [entry, ...(await targets('Section'))]) reached.add(path);
+  }
+  assert.deepEqual([entries.length, reached.size], [6, 12]);
 });
 
 test('a call that is not delivered is repeated, and so is the verification of a row', async () => {

@@ -24,7 +24,7 @@ try {
   await run('approve', id, '--yes', ...at('ada'));
   await finish(0, ...change);
 
-  await uma.page.getByRole('navigation').getByRole('link', { name: 'History' }).click();
+  for (const name of ['Ring', 'History']) await uma.page.getByRole('navigation').getByRole('link', { name }).click();
   await uma.page.getByRole('main').getByText(/veto/).filter({ visible: true }).first().waitFor();
   assert.deepEqual(uma.problems, []);
 } catch (error) {

@@ -112,7 +112,7 @@ async function refuseAnother(person) {
 }
 
 async function readPages(person) {
-  for (const [title, text] of [['Ring', 'basalt'], ['Requests', RELEASE], ['People', 'Console at console-1'], ['History', 'uma']]) {
+  for (const [title, text] of [['Requests', RELEASE], ['Ring', 'basalt'], ['People', 'Console at console-1'], ['History', 'uma']]) {
     await person.page.getByRole('navigation').getByRole('link', { name: title }).click();
     await person.page.getByRole('heading', { level: 1, name: title }).waitFor();
     await person.page.getByRole('main').getByText(text).filter({ visible: true }).first().waitFor();

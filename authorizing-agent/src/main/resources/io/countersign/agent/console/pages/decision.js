@@ -32,6 +32,7 @@ export function decisionCard({ inbox, opened, headline, acting, warnings, onView
   const you = approver === inbox.card.name ? 'You' : approver;
   const status = h('div', { class: 'stack' });
   const element = Object.assign(card('Your decision', acting, status), { tabIndex: -1 });
+  element.classList.add('decision');
   const approve = button('Approve', askApproval, 'primary');
   const withdraw = button('Withdraw approval', askWithdrawal);
   const refuse = button('Refuse', askRefusal, 'danger');
@@ -132,7 +133,7 @@ export function decisionCard({ inbox, opened, headline, acting, warnings, onView
       isOver(view) && h('p', {}, isGrant ? 'The grant has ended.' : `The request ${view.state === 'expired' ? 'has' : 'was'} ${view.state}.`),
       notes.map((note) => h('p', {}, safeText(sentence(withoutCodes(note))))),
       wanted && objection && notice('warn', 'You cannot approve this request', safeText(sentence(objection))),
-      wanted && !objection && obstacle && h('p', { class: 'muted' }, obstacle),
+      wanted && !objection && obstacle && h('p', { class: 'muted obstacle' }, obstacle),
       wanted && !objection && !obstacle && choice(approve, 'approve-effect', unlocking ? `${effect} ${unlocking}` : effect),
       !closed && decision === 'approved' && view.state !== 'signing' &&
         choice(withdraw, 'withdraw-effect', 'Your approval stops counting. You may approve again.'),

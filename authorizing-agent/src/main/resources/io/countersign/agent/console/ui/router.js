@@ -18,9 +18,17 @@ import { button, empty, errorNotice, pageHead } from './parts.js';
  * @property {string} title
  * @property {string} [icon] puts the route in the navigation
  * @property {string} [parent] the path that the navigation marks for this route
+ * @property {string} [tab] puts the route among the tabs of its navigation entry, with this label
  * @property {boolean} [approvers] hides the route from viewers
  * @property {(visit: Visit<S>) => Node | Promise<Node>} render
  */
+
+/** @template S @param {Route<S>[]} routes @param {Route<S>} current */
+function tabsOf(routes, current) {
+  const section = routes.filter(({ tab, parent, path }) => tab && (parent ?? path) === (current.parent ?? current.path));
+  return h('nav', { class: 'tabs', 'aria-label': 'Section' },
+    section.map((route) => h('a', { href: `#/${route.path}`, 'aria-current': route === current ? 'page' : null }, route.tab)));
+}
 
 /**
  * Follows the address until `ended` aborts. The first route is the home page.
@@ -42,7 +50,8 @@ export function startRouter(routes, session, outlet, mark, ended) {
     const title = route?.title ?? 'Page not found';
     document.title = `${title} · Countersign`;
     mark(route?.parent ?? route?.path ?? '');
-    fill(outlet, h('div', { class: 'loading' }, h('h1', { class: 'sr-only' }, title), 'Loading…'));
+    const tabs = route?.tab && tabsOf(routes, route);
+    fill(outlet, tabs, h('div', { class: 'loading' }, h('h1', { class: 'sr-only' }, title), 'Loading…'));
     let page;
     try {
       page = route
@@ -52,7 +61,7 @@ export function startRouter(routes, session, outlet, mark, ended) {
       page = [pageHead(title), errorNotice(error), h('div', {}, button('Try again', show))];
     }
     if (signal.aborted) return;
-    fill(outlet, page);
+    fill(outlet, tabs, page);
     scrollTo(0, 0);
     outlet.querySelector('h1')?.focus({ preventScroll: true });
   }
