@@ -143,18 +143,25 @@ class CertificateAuthorityTest {
     CertificateQuery named = all.withSubjects(List.of("D60.example.com"), List.of(), List.of());
     assertThat(listed(named, State.VALID)).containsExactly("d60");
     assertThat(listed(named, State.REVOKED)).isEmpty();
+    var part = new CertificateListing.Filter(Optional.of(State.EXPIRING), "5.EXAM");
+    assertThat(listed(all, part)).containsExactlyInAnyOrder("d15", "d25", "d35");
     refused(
         "no such page",
-        () -> new CertificateListing(ca, START).page(all, Optional.empty(), "0&type=ssh"));
+        () -> new CertificateListing(ca, START).page(all, part, "0&type=ssh", false));
+  }
+
+  private List<String> listed(CertificateQuery query, State state) throws InterruptedException {
+    return listed(query, new CertificateListing.Filter(Optional.of(state), ""));
   }
 
   /** Returns the first label of each name, from all pages, on day 12. */
-  private List<String> listed(CertificateQuery query, State state) throws InterruptedException {
+  private List<String> listed(CertificateQuery query, CertificateListing.Filter filter)
+      throws InterruptedException {
     CertificateListing listing = new CertificateListing(ca, START.plus(Duration.ofDays(12)));
-    CertificateListing.Page first = listing.page(query, Optional.of(state), "");
+    CertificateListing.Page first = listing.page(query, filter, "", false);
     List<CertificateListing.Row> rows = new ArrayList<>(first.rows());
     if (!first.next().isEmpty()) {
-      CertificateListing.Page last = listing.page(query, Optional.of(state), first.next());
+      CertificateListing.Page last = listing.page(query, filter, first.next(), false);
       assertThat(last.next()).isEmpty();
       rows.addAll(last.rows());
     }

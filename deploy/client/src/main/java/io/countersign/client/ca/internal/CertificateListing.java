@@ -17,6 +17,7 @@ import java.util.Optional;
 public final class CertificateListing {
   private static final Duration SOON = Duration.ofDays(30);
   private static final int PAGE = 50;
+  private static final int LONG_PAGE = 500;
   private static final int MOST_CALLS = 10;
 
   private final Inventory inventory;
@@ -29,6 +30,22 @@ public final class CertificateListing {
     EXPIRING,
     REVOKED,
     EXPIRED
+  }
+
+  /**
+   * The conditions that the coordinator's index cannot test.
+   *
+   * @param state {@code VALID} includes those that are expiring
+   * @param namePart of any name or the key id, in any letter case; may be empty
+   */
+  public record Filter(Optional<State> state, String namePart) {
+    boolean passes(Row row) {
+      CertificateFacts facts = row.found().facts();
+      String part = CertificateFacts.folded(namePart);
+      return state.map(wanted -> includes(wanted, row.state())).orElse(true)
+          && (namePart.isEmpty()
+              || facts.allNames().anyMatch(name -> CertificateFacts.folded(name).contains(part)));
+    }
   }
 
   public record Row(Inventory.Found found, State state, Optional<Revocation> revocation) {}
@@ -46,15 +63,17 @@ public final class CertificateListing {
 
   /**
    * @param query as for {@link Inventory#page}
-   * @param wanted {@code VALID} includes those that are expiring
    * @param after empty, or the previous page's {@code next}
+   * @param longPage true for an export
    */
-  public Page page(CertificateQuery query, Optional<State> wanted, String after)
+  public Page page(CertificateQuery query, Filter filter, String after, boolean longPage)
       throws InterruptedException {
     inventory.requirePurpose(query.type());
     if (!after.matches("[0-9a-z]{0,140}")) {
       throw noSuchPage();
     }
+    Optional<State> wanted = filter.state();
+    int step = longPage || !filter.namePart().isEmpty() ? LONG_PAGE : PAGE;
     boolean fromCrl =
         wanted.equals(Optional.of(State.REVOKED))
             && query.serials().isEmpty()
@@ -64,13 +83,10 @@ public final class CertificateListing {
     List<BigInteger> revoked = fromCrl ? latestFirst() : List.of();
     List<Row> rows = new ArrayList<>();
     String next = after;
-    for (int call = 0; call < MOST_CALLS && rows.size() < PAGE; call++) {
+    for (int call = 0; call < MOST_CALLS && rows.size() < (longPage ? LONG_PAGE : PAGE); call++) {
       Inventory.Page page =
-          fromCrl ? among(revoked, narrow, next) : inventory.page(narrow, next, PAGE);
-      page.certificates().stream()
-          .map(this::row)
-          .filter(row -> wanted.map(state -> includes(state, row.state())).orElse(true))
-          .forEach(rows::add);
+          fromCrl ? among(revoked, narrow, next) : inventory.page(narrow, next, step);
+      page.certificates().stream().map(this::row).filter(filter::passes).forEach(rows::add);
       next = page.next();
       if (next.isEmpty()) {
         break;

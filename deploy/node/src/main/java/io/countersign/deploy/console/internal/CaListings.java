@@ -61,8 +61,11 @@ final class CaListings {
                     .map(time -> Math.min(time, SigningRequest.LAST_SECOND))
                     .map(time -> query.expiredAt(Instant.ofEpochSecond(time)))
                     .orElse(query),
-                call.choice("state", State.values(), CaListings::label),
-                posted.optionalText("after").orElse(""));
+                new CertificateListing.Filter(
+                    call.choice("state", State.values(), CaListings::label),
+                    posted.optionalText("namePart").orElse("")),
+                posted.optionalText("after").orElse(""),
+                posted.flag("long"));
     return new Page(page.rows().stream().map(one -> row(call, one)).toList(), page.next());
   }
 

@@ -77,7 +77,7 @@ record FileSignatures(VerifiedRecords records) {
   private static SignatureFile file(Posted posted, SigningRequest request, FormatOptions options)
       throws IOException {
     Octets signature = posted.bytes("signature");
-    Optional<FromDigest> format = format(posted);
+    Optional<FromDigest> format = format(posted.text("format"));
     ToBeSigned signed = ToBeSigned.ofDigest(request.name(), request.algorithm(), request.dochash());
     // The coordinator drops the signed bytes when a request ends. A CMS file holds them.
     if (format.filter(one -> one.name().equals("cms")).isPresent()) {
@@ -113,15 +113,14 @@ record FileSignatures(VerifiedRecords records) {
     if (digest.length() != options.algorithm().digestLength()) {
       throw Posted.malformed("digest", "a hash for the algorithm");
     }
-    Optional<FromDigest> format = format(posted);
+    Optional<FromDigest> format = format(posted.text("format"));
     return format.isPresent()
         ? format.get().signingInput(digest, options)
         : new FromDigest.Input("", Purposes.DOCUMENT, /* afterDocument= */ true, Octets.EMPTY);
   }
 
   /** Returns nothing for a raw signature. */
-  private static Optional<FromDigest> format(Posted posted) {
-    String name = posted.text("format");
+  static Optional<FromDigest> format(String name) {
     if (name.equals("raw")) {
       return Optional.empty();
     }

@@ -1,5 +1,7 @@
 package io.countersign.deploy.console.internal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import org.jspecify.annotations.Nullable;
 import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.deploy.review.internal.Change;
 import io.countersign.deploy.review.internal.CsrComparison;
@@ -69,7 +71,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
       long size,
       boolean documentChecked,
       List<String> lines,
-      EvidenceView evidence) {}
+      EvidenceView evidence, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EvidenceSignature signature) {}
 
   private record Bad(boolean good, String check, String detail) {}
 
@@ -162,6 +164,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
         report = EvidenceCheck.reportUnder(file, then, subject, signature);
         EvidenceLimits.require(then, report, document.flatMap(one -> one.optionalBytes("content")));
       }
+      Optional<EvidenceSignature> released = posted.flag("withSignature") ? EvidenceSignature.of(TrustAnchor.of(pin).verify(file.records()), report.findings()) : Optional.empty();
       return Reply.json(
           new Good(
               true,
@@ -169,7 +172,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
               asked.size(),
               document.isPresent(),
               EvidenceText.lines(report),
-              EvidenceView.of(report)));
+              EvidenceView.of(report), released.orElse(null)));
     } catch (EvidenceException e) {
       return Reply.json(new Bad(false, e.check(), String.valueOf(e.getMessage())));
     } catch (CheckFailed e) {

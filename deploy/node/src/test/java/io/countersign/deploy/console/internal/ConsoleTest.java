@@ -257,6 +257,8 @@ class ConsoleTest {
       assertThat(answer.get("good").asBoolean()).isEqualTo(document[0] != 0);
     }
     String signature = encoded(TestEvidence.signature(MADE, request).toByteArray());
+    JsonNode released = post("/api/evidence", Map.of("evidence", file, "withSignature", true));
+    assertThat(encoded(released.at("/signature/content").binaryValue())).isEqualTo(signature);
     for (String given : List.of(signature, "AAAA")) {
       JsonNode answer = post("/api/evidence", Map.of("evidence", file, "signature", given));
       assertThat(answer.get("good").asBoolean()).isEqualTo(given.equals(signature));
