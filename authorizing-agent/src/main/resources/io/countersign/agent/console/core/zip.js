@@ -1,6 +1,7 @@
 // Reads the entries of a ZIP archive, without holding it in memory.
 import { latin1 } from './bytes.js';
 import { check } from './errors.js';
+import { fieldsOf } from './fields.js';
 
 /** @typedef {{name: string, size: number, pieces: () => AsyncIterable<Uint8Array>}} Entry a name has one character for each byte */
 
@@ -11,17 +12,6 @@ const LARGEST_DIRECTORY = 64 << 20;
 
 /** @type {(holds: unknown) => asserts holds} */
 const requireIntact = (holds) => check(holds, 'zip', 'the archive is damaged, or could be read in two ways');
-
-/** @param {Blob} blob */
-async function fieldsOf(blob) {
-  const bytes = new Uint8Array(await blob.arrayBuffer());
-  /** Reads a little-endian number. @param {number} at @param {number} length */
-  const number = (at, length) => {
-    requireIntact(at >= 0 && at + length <= bytes.length);
-    return bytes.subarray(at, at + length).reduceRight((value, byte) => value * 256 + byte, 0);
-  };
-  return { bytes, number };
-}
 
 /** @param {Blob} file */
 export const isZip = async (file) => file.size >= END_BYTES && [LOCAL, END].includes((await fieldsOf(file.slice(0, 4))).number(0, 4));

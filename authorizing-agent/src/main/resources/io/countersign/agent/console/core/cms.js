@@ -1,0 +1,29 @@
+// The attributes that a detached CMS signature signs, as CmsFormat.java writes them.
+import { hex, utf8 } from './bytes.js';
+import { CONTENT_TYPE, DATA, FIELD, MESSAGE_DIGEST, NULL, OCTETS, OID, SEQUENCE, SIGNING_CERTIFICATE, der, hashOid, pkcs, writeAttributes } from './der.js';
+import { hashOf } from './digest.js';
+
+const [SIGNING_TIME, ALGORITHM_PROTECTION, RSA, MGF1, PSS] = ['0905', '0934', '0101', '0108', '010a'].map(pkcs);
+const ED25519 = '2b6570';
+const [INTEGER, UTC_TIME, GENERALIZED_TIME] = [0x02, 0x17, 0x18];
+
+/** Returns the fields of an AlgorithmIdentifier. @param {string} alg */
+function scheme(alg) {
+  if (alg === 'Ed25519') return der(OID, ED25519);
+  if (!alg.includes('PSS')) return der(OID, RSA) + NULL;
+  const hash = der(SEQUENCE, hashOid(hashOf(alg)), NULL);
+  const fields = [hash, der(SEQUENCE, der(OID, MGF1), hash), der(INTEGER, (Number(alg.slice(-3)) / 8).toString(16))];
+  return der(OID, PSS) + der(SEQUENCE, ...fields.map((field, at) => der(FIELD + at, field)));
+}
+
+/** @param {string} alg @param {string} digest the file's @param {{time: string, certificate: string}} parameters */
+export function cmsAttributes(alg, digest, { time, certificate }) {
+  const digits = utf8(time.replace(/[-T:]/g, ''));
+  return writeAttributes({
+    [CONTENT_TYPE]: der(OID, DATA),
+    [SIGNING_TIME]: time < '2050' ? der(UTC_TIME, hex(digits.subarray(2))) : der(GENERALIZED_TIME, hex(digits)),
+    [MESSAGE_DIGEST]: der(OCTETS, digest),
+    [SIGNING_CERTIFICATE]: der(SEQUENCE, der(SEQUENCE, der(SEQUENCE, der(OCTETS, certificate)))),
+    [ALGORITHM_PROTECTION]: der(SEQUENCE, der(SEQUENCE, hashOid(hashOf(alg))), der(FIELD + 1, scheme(alg))),
+  });
+}

@@ -1,0 +1,121 @@
+// Reads an MSI, a compound file of [MS-CFB], for Authenticode, as CompoundFile.java and MsiPackage.java do.
+import { fromLatin1, hex } from './bytes.js';
+import { bytesOf, fieldsIn, fieldsOf, partOf, requireIntact } from './fields.js';
+
+/** @typedef {ReturnType<typeof fieldsIn>} Fields */
+
+const MAGIC = 'd0cf11e0a1b11ae1';
+/** Offsets in the header. */
+const [SECTOR_SHIFT, MINI_SHIFT, TABLE_SECTORS, DIRECTORY_START, MINI_LIMIT, MINI_TABLE_START, INDEX_START, INDEX] = [30, 32, 44, 48, 56, 60, 68, 76];
+/** Offsets in a directory entry. */
+const [NAME_LENGTH, TYPE, LEFT, RIGHT, CHILD, CLASS_ID, START, SIZE] = [64, 66, 68, 72, 76, 80, 116, 120];
+const [HEADER_BYTES, ENTRY_BYTES, MINI_BYTES, MINI_BELOW] = [512, 128, 64, 4096];
+const [STORAGE, STREAM] = [1, 2];
+const [END_OF_CHAIN, NO_ENTRY] = [0xfffffffe, 0xffffffff];
+const [DEEPEST, LARGEST_TABLE] = [32, 20 << 20];
+const INSTALLER = /^8[246]100c0000000000c000000000000046$/;
+/** Names are UTF-16LE as hex, which sorts as Authenticode does. */
+const [SIGNATURE, EXTENDED_SIGNATURE] = ['\x05DigitalSignature', '\x05MsiDigitalSignatureEx'].map((name) => hex(fromLatin1(name.replace(/./g, '$&\0'))));
+
+/** @param {Blob} file */
+export const isCompound = async (file) => hex(await bytesOf(file.slice(0, 8))) === MAGIC;
+
+/** @param {Blob} blob */
+function tableOf(blob) {
+  requireIntact(blob.size <= LARGEST_TABLE, 'it lists too many sectors or streams');
+  return fieldsOf(blob);
+}
+
+/**
+ * Returns a function that joins the sectors of a chain. No sector is given out twice.
+ * @param {Blob} sectors @param {number} size of each @param {Fields} table
+ */
+function chains(sectors, size, table) {
+  const taken = new Uint8Array(Math.ceil(sectors.size / size));
+  return (/** @type {number} */ first) => {
+    const runs = [];
+    for (let start = first, at = first, next; at !== END_OF_CHAIN; at = next) {
+      requireIntact(taken[at] === 0, 'a chain of sectors is broken');
+      taken[at] = 1;
+      next = table.number(4 * at);
+      if (next === at + 1) continue;
+      runs.push(sectors.slice(start * size, (at + 1) * size));
+      start = next;
+    }
+    return new Blob(runs);
+  };
+}
+
+/** The index lists the table's sectors. It starts in the header, and goes on in a chain. @param {Blob} sectors @param {number} size @param {Fields} header */
+async function sectorTable(sectors, size, header) {
+  const count = header.number(TABLE_SECTORS);
+  requireIntact(count * size <= Math.min(sectors.size, LARGEST_TABLE), 'it lists too many sectors');
+  const parts = [];
+  for (let index = header, at = INDEX, end = HEADER_BYTES, next = header.number(INDEX_START); parts.length < count; at += 4) {
+    if (at === end) {
+      index = await fieldsOf(partOf(sectors, next * size, size));
+      [at, end, next] = [0, size - 4, index.number(size - 4)];
+    }
+    parts.push(partOf(sectors, index.number(at) * size, size));
+  }
+  return fieldsOf(new Blob(parts));
+}
+
+/** @param {Blob} file */
+async function openCompound(file) {
+  const header = await fieldsOf(partOf(file, 0, HEADER_BYTES));
+  const size = 2 ** header.number(SECTOR_SHIFT, 2);
+  const known = [512, 4096].includes(size) && 2 ** header.number(MINI_SHIFT, 2) === MINI_BYTES && header.number(MINI_LIMIT) === MINI_BELOW;
+  requireIntact(known, 'its sectors have an unknown size');
+  const sectors = file.slice(size);
+  const chain = chains(sectors, size, await sectorTable(sectors, size, header));
+  const directory = (await tableOf(chain(header.number(DIRECTORY_START)))).bytes;
+  const visited = new Set();
+  /** @param {number} index */
+  function entryAt(index) {
+    requireIntact(!visited.has(index), 'its directory is no tree');
+    visited.add(index);
+    return fieldsIn(directory.subarray(index * ENTRY_BYTES, (index + 1) * ENTRY_BYTES));
+  }
+  /** With small sectors, the upper half of a size may hold anything. @param {Fields} entry */
+  const sizeOf = (entry) => entry.number(SIZE, size === HEADER_BYTES ? 4 : 8);
+  const root = entryAt(0);
+  const miniChain = chains(sizeOf(root) ? chain(root.number(START)) : new Blob(), MINI_BYTES, await tableOf(chain(header.number(MINI_TABLE_START))));
+  /** @param {Fields} entry */
+  function dataOf(entry) {
+    requireIntact(entry.number(TYPE, 1) === STREAM, 'a stream is malformed');
+    const length = sizeOf(entry);
+    return length ? partOf((length < MINI_BELOW ? miniChain : chain)(entry.number(START)), 0, length) : new Blob();
+  }
+  return { root, entryAt, dataOf };
+}
+
+/** @param {Blob} file @returns {Promise<import('./authenticode.js').Binary>} */
+export async function readMsi(file) {
+  const { root, entryAt, dataOf } = await openCompound(file);
+  const classOf = (/** @type {Fields} */ entry) => entry.bytes.subarray(CLASS_ID, CLASS_ID + 16);
+
+  /** @param {Fields} storage @param {number} depth @returns {Blob} */
+  function covered(storage, depth) {
+    requireIntact(depth < DEEPEST, 'its directory is too deep');
+    const children = new Map();
+    const open = [storage.number(CHILD)];
+    for (const index of open) {
+      if (index === NO_ENTRY) continue;
+      const entry = entryAt(index);
+      open.push(entry.number(LEFT), entry.number(RIGHT));
+      const length = entry.number(NAME_LENGTH, 2) - 2;
+      const name = hex(entry.bytes.subarray(0, length));
+      requireIntact(length > 0 && length < NAME_LENGTH && length % 2 === 0 && !children.has(name), 'a name is malformed or repeated');
+      children.set(name, entry.number(TYPE, 1) === STORAGE ? covered(entry, depth + 1) : dataOf(entry));
+    }
+    if (storage === root) {
+      requireIntact(!children.has(EXTENDED_SIGNATURE), 'it has an extended signature');
+      children.delete(SIGNATURE);
+    }
+    return new Blob([...[...children.keys()].sort().map((name) => children.get(name)), classOf(storage)]);
+  }
+
+  requireIntact(INSTALLER.test(hex(classOf(root))), 'it is no MSI');
+  return { type: 'msi', covered: covered(root, 0) };
+}
