@@ -14,7 +14,7 @@ const release = () => ring.ask('example-2.4.0.tar.gz', 'text', { v: 2, note: 'Re
 function signed(asked) {
   Object.assign(asked.view, { state: 'signed', missing: '', ended: asked.view.accepted + 300 });
   const devices = ['amber', 'basalt', 'dune'].map((name) => ({ name, approvals: [{ agent: 'ben' }] }));
-  ring.report = { good: true, evidence: { request: asked.id, record: 1, devices } };
+  ring.report = { good: true, evidence: { request: asked.id, record: 1, devices }, signature: { extension: '.asc', content: btoa('signature'), whole: true } };
   return asked;
 }
 
@@ -56,6 +56,17 @@ test('a search is kept in the address, and its export has every page', async () 
   assert.equal(JSON.parse(await download('Export JSON')).requests.length, 3);
 });
 
+test('a row has the title, the file and each refusal', async () => {
+  ring.ask('record-6-of-release', 'text').view.title = 'refresh the shares of key release';
+  const { view } = ring.ask(`app.tar.gz (OpenPGP signature, 2030-01-02T03:04:05Z, key ${'AB'.repeat(20)})`, 'text');
+  view.file = { name: 'app.tar.gz', size: 3 << 20, sha256: sha256('app'), format: 'openpgp', parameters: {} };
+  view.people.declined = [{ agent: 'cy', lasting: true, reason: 'The tests have not run' }];
+  await visit('requests');
+  assert.deepEqual(await page.locator('td a').allTextContents(), ['app.tar.gz', 'refresh the shares of key release']);
+  for (const text of ['cy refused: The tests have not run', `3.0 MiB · SHA-256 ${sha256('app').slice(0, 16)}`]) await sees(text);
+  await look('rows');
+});
+
 test('a coordinator without a history still lists its latest requests', async () => {
   ring.pageSize = 0;
   signed(release());
@@ -71,9 +82,11 @@ test('an ended request shows its evidence, but not that of another, nor an alter
   await sees(CLAIMS.sha);
   await look('ended');
   if (!process.env.FIREFOX) assert.equal(await download('Download the evidence'), `evidence of ${asked.id}\n`);
+  if (!process.env.FIREFOX) assert.equal(await download('Download the signature'), 'signature');
   ring.report.evidence.request = sha256('another');
   await visit(`timeline/${asked.id}`);
   await sees('the evidence of another request');
+  assert.equal(await page.getByText('Download the signature').count(), 0);
   asked.request = altered(asked.request, { note: 'harmless' });
   await visit(`timeline/${asked.id}`);
   await sees('This request failed a check');

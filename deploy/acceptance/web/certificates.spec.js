@@ -53,6 +53,18 @@ test('without a right, a person searches and pages, and can ask for nothing', as
   await sees('You may not request certificates');
 });
 
+test('a search for part of a name passes empty pages, and its export has every match', async () => {
+  ['a.test', 'b.test', 'c.example.com', 'd.test', '=e.example.com'].forEach((name) => ring.ca.add([name]));
+  ring.ca.pageSize = 2;
+  await visit('certificates/name%3Dexample');
+  assert.deepEqual(await page.locator('.pick').allTextContents(), ['c.example.com']);
+  const rows = (await downloaded('Export CSV')).trimEnd().split('\r\n');
+  assert.deepEqual(rows.map((row) => row.split(',')[1]), ['names', '"c.example.com"', '"\'=e.example.com"']);
+  assert.equal(JSON.parse(await downloaded('Export JSON')).certificates.length, 2);
+  await visit('certificates/name%3Da.test%26match%3Dwhole');
+  assert.equal(ring.ca.asked.certificates.name, 'a.test');
+});
+
 test('a CSR is sent as it is, a private key never, and the request alone finds the certificate', async () => {
   ring.linkAda();
   ring.ca.add([SCRIPT]);

@@ -1,12 +1,14 @@
 // The page must judge each copy as the terminal does. CopyComparisonTest froze the requests, which the real formats made.
 import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { compareCopy, isNamedAfter } from '../../../authorizing-agent/src/main/resources/io/countersign/agent/console/core/copy.js';
+import { trustedComment } from '../../../authorizing-agent/src/main/resources/io/countersign/agent/console/core/derive.js';
 import { cases, contentOf } from './copy-vectors.js';
 
 const blobs = new Map();
 const blobOf = (name) => blobs.get(name) ?? blobs.set(name, new Blob([contentOf(name)])).get(name);
-const find = (file, format) => cases.find((one) => one.file === file && one.format === format);
+const find = (file, format) => cases.find((one) => one.file === file && one.format === format && !one.wanted.subject);
 
 test('each format, key type and size gets the verdict of the terminal', async () => {
   assert.ok(cases.length > 100);
@@ -19,18 +21,19 @@ test('each format, key type and size gets the verdict of the terminal', async ()
 });
 
 test('a match says what else is signed', async () => {
-  const also = async (format) => Object.fromEntries((await compareCopy(blobOf('text-300'), find('text-300', format).wanted)).also);
-  assert.equal((await also('openpgp'))['Signing time'], '2030-01-02T03:04:05Z');
-  assert.deepEqual(await also('sshsig'), { Namespace: 'file' });
+  const also = async (format) => (await compareCopy(blobOf('text-300'), find('text-300', format).wanted)).parameters;
+  assert.equal((await also('openpgp')).time, '2030-01-02T03:04:05Z');
+  assert.deepEqual(await also('sshsig'), { namespace: 'file' });
 });
 
 test('a trusted comment of one’s own is recognised and shown', async () => {
-  const { wanted } = cases.find((one) => one.file === 'text-300' && one.format === 'minisign' && one.wanted.size > 64);
+  const { wanted } = cases.find((one) => one.file === 'text-300' && one.format === 'minisign' && one.wanted.size > 64 && !one.wanted.subject);
   const ending = (text) => {
     const content = new Uint8Array([...wanted.content.subarray(0, 64), ...new TextEncoder().encode(text)]);
-    return { ...wanted, content, size: content.length };
+    return { ...wanted, content, size: content.length, digest: createHash('sha512').update(content).digest('hex') };
   };
-  assert.deepEqual((await compareCopy(blobOf('text-300'), ending('Größe\tv2.4'))).also, [['Trusted comment', 'Größe v2.4']]);
+  const own = ending('Größe\tv2.4');
+  assert.deepEqual([(await compareCopy(blobOf('text-300'), own)).verdict, trustedComment(own.content)], ['matches', 'Größe v2.4']);
   assert.equal((await compareCopy(new Blob(['another']), ending('v2.4'))).verdict, 'differs');
   assert.equal((await compareCopy(blobOf('text-300'), ending('two\nlines'))).verdict, 'differs');
 });
@@ -47,8 +50,8 @@ test('an archive with another in front of it is not the JAR', async () => {
 test('a batch’s entry is found by the name of its file', () => {
   for (const format of ['raw', 'openpgp', 'openpgp-clear', 'sshsig', 'minisign']) {
     const { name } = find('text-300', format).wanted;
-    assert.deepEqual(['text-300', 'text-30'].map((file) => isNamedAfter(name, file)), [true, false], name);
+    assert.deepEqual(['text-300', 'text-30'].map((file) => isNamedAfter({ name }, file)), [true, false], name);
   }
-  assert.ok(isNamedAfter(`${'n'.repeat(120)} (SSH signature)`, 'n'.repeat(130)));
-  assert.ok(!isNamedAfter('image (final)', 'image'));
+  assert.ok(isNamedAfter({ name: `${'n'.repeat(120)} (SSH signature)` }, 'n'.repeat(130)));
+  assert.ok(!isNamedAfter({ name: 'image (final)' }, 'image'));
 });

@@ -1,6 +1,7 @@
 // What the inbox and the sheet tell an approver, in front of a mock node. It needs no ring.
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { cases, contentOf } from './copy-vectors.js';
@@ -181,7 +182,7 @@ test('a CSR is compared with the certificate, and a private key never leaves the
 
 /** Asks for what a real format made of a file. */
 function askAs(format, file, review) {
-  const { content, name, purpose, size, digest, form } = cases.find((one) => one.file === file && one.format === format).wanted;
+  const { content, name, purpose, size, digest, form } = cases.find((one) => one.file === file && one.format === format && !one.wanted.subject).wanted;
   return ring.ask(name, content ?? '', { purpose, size, digest, form }, review);
 }
 
@@ -220,7 +221,7 @@ test('a file that cannot be compared raises no alarm, and does not stop the appr
 });
 
 test('a batch with a large file needs copies, as the file alone does', async () => {
-  const { name, purpose, alg, size, digest } = cases.find((one) => one.file === 'text-1048653' && one.format === 'openpgp').wanted;
+  const { name, purpose, alg, size, digest } = cases.find((one) => one.file === 'text-1048653' && one.format === 'openpgp' && !one.wanted.subject).wanted;
   const entries = [{ name, purpose, alg, size, digest }, described('notes.txt', 'notes')].map((entry) => ({ ...entry, content: '' }));
   await open(ring.ask('batch', JSON.stringify({ v: 1, entries }), { purpose: 'batch' }));
   await sees('first choose your copies');
@@ -230,6 +231,74 @@ test('a batch with a large file needs copies, as the file alone does', async () 
   await look('copy-batch');
   await choose(['notes.txt', 'notes']);
   await sees('Your copies match 2 of 2');
+  assert.ok(await canApprove());
+});
+
+const RPM = readFileSync(new URL('../../client/src/test/resources/rpm/widget.rpm', import.meta.url));
+const CHANGED_RPM = RPM.map((byte, at) => byte ^ (at === RPM.length - 1));
+
+/** Describes a request for the sample package. `claims` replace those of its subject. */
+function rpm(name, claims = {}) {
+  const start = RPM.lastIndexOf(Buffer.from('8eade801', 'hex'));
+  const header = RPM.subarray(start, start + 16 + 16 * RPM.readUInt32BE(start + 8) + RPM.readUInt32BE(start + 12));
+  const parameters = { package: 'widget', version: '2:1.0-1', architecture: 'noarch', time: '2029-07-18T05:49:52Z', fingerprint: 'AB'.repeat(20) };
+  const signed = Buffer.concat([header, Buffer.from(`04000108001d050270000000162104${parameters.fingerprint}04ff00000023`, 'hex')]);
+  const subject = { name, size: RPM.length, sha256: sha256(RPM), format: 'rpm', ...claims, parameters: { ...parameters, ...claims.parameters } };
+  return { ...described(name, signed), subject };
+}
+
+test('a package is the requester’s claim until a copy gives the signed bytes', async () => {
+  const ask = (fields) => ring.ask(fields.name, '', { v: 3, form: 'digest', ...fields });
+  await open(ask(rpm('widget.rpm')));
+  assert.match(await group('File').textContent(), /Stated by the requester.*widget.*2:1.0-1.*noarch/);
+  await look('package-screen');
+  await choose(['widget.rpm', RPM]);
+  await sees('Confirmed by your copy');
+  assert.ok(await canApprove());
+  assert.deepEqual(await axe(page), []);
+  await look('package');
+  for (const [fields, copy, text] of [
+    [rpm('a.rpm'), CHANGED_RPM, 'its payload does not match'],
+    [{ ...rpm('a.rpm'), digest: sha256('another') }, RPM, 'has the stated SHA-256, but'],
+    [rpm('a.rpm', { parameters: { version: '3' } }), RPM, 'states other details'],
+    [rpm('a.rpm', { format: 'constructor' }), RPM, /^countersign approve \w{64} --document FILE$/],
+  ]) {
+    await open(ask(fields));
+    await choose(['a.rpm', copy]);
+    await sees(text);
+    await sees('Stated by the requester');
+    assert.equal(await canApprove(), false);
+  }
+  await look('package-unknown');
+});
+
+test('evidence is compared with its package', async () => {
+  const { name, alg, size, digest, subject } = rpm('widget.rpm');
+  ring.report = { good: true, size, digest, evidence: { name, key: 'release', algorithm: alg, file: subject, released: 2e9, devices: [] } };
+  await visit('evidence');
+  const give = (label, buffer) => page.getByLabel(label).setInputFiles({ name, mimeType: 'text/plain', buffer });
+  await give('Choose the evidence', Buffer.from('text'));
+  await give('Choose the document', CHANGED_RPM);
+  await sees('This is not the signed document');
+  await give('Choose the document', RPM);
+  await sees('Confirmed by your copy');
+  await look('evidence-package');
+});
+
+test('a large file needs a copy although its hash is enclosed', async () => {
+  await open(ring.ask('big.iso', 'a hash', { v: 3, subject: { name: 'big.iso', size: 6e7, sha256: sha256(''), format: 'openpgp', parameters: {} } }));
+  await sees('first choose your copy');
+});
+
+test('of a batch of packages, the one with a changed payload is named', async () => {
+  const names = Array.from({ length: 20 }, (_, at) => `widget-${at}.rpm`);
+  await open(ring.ask('batch', JSON.stringify({ v: 2, entries: names.map((name) => ({ ...rpm(name), content: '' })) }), { purpose: 'batch' }));
+  await choose(...names.map((name, at) => [name, at === 1 ? CHANGED_RPM : RPM]));
+  await sees(/^These differ: widget-1.rpm$/);
+  assert.equal(await canApprove(), false);
+  await look('packages-screen');
+  await choose([names[1], RPM]);
+  await sees('Your copies match 20 of 20');
   assert.ok(await canApprove());
 });
 

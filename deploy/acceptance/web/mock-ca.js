@@ -1,4 +1,4 @@
-// The web server's answers about a CA's certificates. It searches nothing, and pages by `pageSize`.
+// The web server's answers about a CA's certificates. It searches only for part of a name, and pages by `pageSize`.
 export class MockCa {
   rows = [];
   notes = [];
@@ -18,7 +18,8 @@ export class MockCa {
     if (route === 'ca-file') return { name: `${body.part}.pem`, text: `${body.part} ${body.serial}` };
     if (route === 'certificates') {
       const end = Number(body.after) + this.pageSize;
-      return { certificates: this.rows.slice(Number(body.after), end), next: end < this.rows.length ? String(end) : '' };
+      const certificates = this.rows.slice(Number(body.after), end).filter(({ names }) => names.join().includes(body.namePart ?? ''));
+      return { certificates, next: end < this.rows.length ? String(end) : '' };
     }
     const draft = { alg: 'RSASSA-PKCS1-v1_5-SHA256', content: btoa(route), notAfter: Math.floor(Date.now() / 1000) + 5e6, names: this.rows[0]?.names ?? [], notes: this.notes };
     return route === 'certificate-draft'

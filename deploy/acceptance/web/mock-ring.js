@@ -233,7 +233,8 @@ export class MockRing {
     if (!this.pageSize) return { status: 404, code: 'not-found', detail: 'no such path' };
     if (part) return { evidence: `evidence of ${id}\n` };
     const entries = [...this.requests.values()].reverse().map(({ view, request }) => ({
-      ...view, purpose: 'document', note: (request && payloadOf(request).note) ?? '', under: '', refusals: [],
+      ...view, purpose: 'document', note: (request && payloadOf(request).note) ?? '', under: '',
+      refusals: view.people.declined.map(({ agent, reason }) => ({ name: agent, by: [], text: reason })),
       job: view.requester === 'pipeline' ? { repository: 'acme/app', tag: 'v2.4.0' } : {}, approvals: view.people.approved.map((name) => ({ name, by: [], text: '' })),
     }));
     if (id) return { entry: entries.find((entry) => entry.id === id), request: this.requests.get(id).request, timeline: this.overview(`/v1/overview/requests/${id}`).timeline };

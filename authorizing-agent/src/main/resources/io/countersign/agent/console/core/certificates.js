@@ -8,6 +8,7 @@ import { ownRights, requestName, send, validity } from './requesting.js';
 /** @import {Session} from './session.js' */
 /**
  * @typedef {{key: string, type: string}} Authority a key that issues both types is two authorities
+ * @typedef {{serial: string, names: string[], keyId: string, notAfter: number, state: string, revoked: number, reason: string}} Row
  * @typedef {Authority & {reason: string, serials: string[]}} Revocation
  * @typedef {{name: string, purpose: string, alg: string, content: string, serial: string, notAfter: number, names: string[], notes: string[]}} Draft
  */
@@ -21,6 +22,27 @@ const SUFFIX = / \(revokes (x509|ssh) ([-0-9a-f ]+) for ([a-z-]+)\)$/;
 /** @param {import('./ring.js').Ring} ring @returns {Authority[]} */
 export const authoritiesOf = (ring) => ring.keys.filter((key) => !key.deleted)
   .flatMap((key) => ['x509', 'ssh'].filter((type) => key.purpose.split(',').includes(type)).map((type) => ({ key: key.name, type })));
+
+/**
+ * Returns the next page that has a match, or else the last.
+ * @param {Session} session @param {object} search @param {string} after @param {AbortSignal} signal
+ * @returns {Promise<{certificates: Row[], next: string}>}
+ */
+export async function nextMatches(session, search, after, signal) {
+  signal.throwIfAborted();
+  const page = await session.post('/api/certificates', { ...search, after });
+  return page.certificates.length || !page.next ? page : nextMatches(session, search, page.next, signal);
+}
+
+/** @param {Session} session @param {object} search @param {AbortSignal} signal */
+export async function* allMatches(session, search, signal) {
+  let after = '';
+  do {
+    const { certificates, next } = await nextMatches(session, { ...search, long: true }, after, signal);
+    yield certificates;
+    after = next;
+  } while (after);
+}
 
 /** Lists the requesters as whom the person may ask a key for this purpose. @param {Session} session @param {string} key @param {string} purpose */
 export const requestersFor = (session, key, purpose) =>

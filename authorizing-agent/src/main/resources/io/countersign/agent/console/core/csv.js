@@ -1,9 +1,12 @@
-// Writes the history as CSV in which a spreadsheet takes no text for a formula, a number or a date, as HistoryCsv.java does.
+// Writes requests and certificates as CSV in which a spreadsheet takes no text for a formula, a number or a date, as HistoryCsv.java does.
+import { LAST_SECOND } from './request.js';
 
 /** @import {Decision, Entry} from './history.js' */
 
 /** The first line. Without the byte-order mark, Excel would not read UTF-8. */
 export const HEAD = '\ufeffid,state,accepted,ended,key,purpose,algorithm,requester,name,size,digest,note,job,under,approved,refused,reason\r\n';
+
+export const CERTIFICATES_HEAD = '\ufeffserial,names,keyId,notAfter,state,revoked,reason\r\n';
 
 const INVISIBLE = /(?![\n\u200c]|\u200d)[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 /** Texts that a spreadsheet leaves alone: most that start with a letter, and most hashes. */
@@ -21,7 +24,11 @@ function text(value) {
 }
 
 /** @param {number} seconds */
-const time = (seconds) => (seconds ? new Date(seconds * 1000).toISOString().replace('.000', '') : '');
+const time = (seconds) => (seconds && seconds <= LAST_SECOND ? new Date(seconds * 1000).toISOString().replace('.000', '') : '');
+
+/** @param {import('./certificates.js').Row} row */
+export const certificateLine = ({ serial, names, keyId, notAfter, state, revoked, reason }) =>
+  `${[text(serial), text(names.join(', ')), text(keyId), time(notAfter), text(state), time(revoked), text(reason)].join(',')}\r\n`;
 
 /** @param {Entry} entry */
 export function line(entry) {

@@ -1,6 +1,7 @@
 // The coordinator's history of all requests: see "The history of requests" in reference/api.md.
 import { CallFailed, CheckFailed, check } from './errors.js';
 import { verifyEnded } from './request.js';
+import { plainName } from './subject.js';
 
 /** @import {Session} from './session.js' */
 
@@ -8,7 +9,7 @@ import { verifyEnded } from './request.js';
  * @typedef {{name: string, by: string[], text: string}} Decision
  * @typedef {{id: string, state: string, accepted: number, ended: number, key: string, purpose: string, algorithm: string,
  *   requester: string, name: string, size: number, digest: string, note: string, job: Record<string, string>, under: string,
- *   approvals: Decision[], refusals: Decision[], reason: string}} Entry unverified
+ *   approvals: Decision[], refusals: Decision[], reason: string, title?: string, file?: import('./subject.js').Subject}} Entry unverified
  * @typedef {{time: number, what: string, who: string, devices: string[], detail: string}} Step
  * @typedef {{entry: Entry, request: string, timeline: Step[]}} Ended without request and timeline if its archive is gone
  * @typedef {Record<string, string>} Filters by the API's parameter
@@ -16,6 +17,9 @@ import { verifyEnded } from './request.js';
 
 /** @param {Session} session @param {string} path follows /v1/overview */
 export const overview = (session, path) => session.store('overview', { target: `/v1/overview${path}` });
+
+/** A coordinator of an earlier release gives no title. @param {Pick<Entry, 'title' | 'name'>} entry */
+export const titleOf = ({ title, name }) => title || plainName(name);
 
 /** Turns the answer 404 into null. @param {unknown} error */
 export function notFound(error) {

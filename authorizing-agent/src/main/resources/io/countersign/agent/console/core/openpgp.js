@@ -3,35 +3,28 @@ import { concat, fromHex, hex } from './bytes.js';
 import { hashOf } from './digest.js';
 import { check } from './errors.js';
 
-/** @typedef {{clear: boolean, time: number, fingerprint: string}} Terms `clear` is true for a cleartext signature */
+/** @typedef {{time: string, fingerprint: string}} Terms as a subject's parameters */
 
 const TRAILER_BYTES = 41;
 const TRAILER = /^040([01])[0-9a-f]{4}001d0502([0-9a-f]{8})162104([0-9a-f]{40})04ff00000023$/;
-const NAMED = / \(OpenPGP (cleartext )?signature, (\d{4}-[-0-9T:]{14}Z), key ([0-9A-F]{40})\)$/;
 const LONGEST_LINE = 19_000;
 /** Room for trailing blanks. */
 const SLACK = 501;
 const [TAB, LF, CR, SPACE] = [9, 10, 13, 32];
 
-/**
- * Reads the terms from the signed bytes, or from the request's name if those are a hash or were not sent.
- * @param {{name: string, alg: string, content: Uint8Array | null}} signed @returns {Terms | undefined}
- */
-export function termsOf({ name, alg, content }) {
-  if (alg.includes('PSS')) return undefined;
-  if (content && alg !== 'Ed25519') {
-    const [, type, time, fingerprint] = TRAILER.exec(hex(content.subarray(-TRAILER_BYTES))) ?? [];
-    return type ? { clear: type === '1', time: parseInt(time, 16), fingerprint } : undefined;
-  }
-  const [, clear, date, fingerprint] = NAMED.exec(name) ?? [];
-  const time = Date.parse(date) / 1000;
-  return time >= 0 && time < 2 ** 32 ? { clear: Boolean(clear), time, fingerprint: fingerprint.toLowerCase() } : undefined;
+/** Reads the trailer at the end of signed bytes, if there is one. @param {Uint8Array} content */
+export function trailerIn(content) {
+  const [, type, time, fingerprint] = TRAILER.exec(hex(content.subarray(-TRAILER_BYTES))) ?? [];
+  if (!type) return undefined;
+  const parameters = { time: new Date(parseInt(time, 16) * 1000).toISOString().replace('.000', ''), fingerprint: fingerprint.toUpperCase() };
+  return { format: type === '1' ? 'openpgp-clear' : 'openpgp', parameters };
 }
 
-/** @param {Terms} terms @param {string} alg */
-export function trailerOf({ clear, time, fingerprint }, alg) {
+/** @param {Terms} terms @param {string} alg @param {boolean} clear true for a cleartext signature */
+export function trailerOf({ time, fingerprint }, alg, clear) {
+  const seconds = (Date.parse(time) / 1000).toString(16).padStart(8, '0');
   const algorithms = (alg === 'Ed25519' ? '16' : '01') + { 'SHA-256': '08', 'SHA-384': '09', 'SHA-512': '0a' }[hashOf(alg)];
-  return fromHex(`040${Number(clear)}${algorithms}001d0502${time.toString(16).padStart(8, '0')}162104${fingerprint}04ff00000023`);
+  return fromHex(`040${Number(clear)}${algorithms}001d0502${seconds}162104${fingerprint.toLowerCase()}04ff00000023`);
 }
 
 /**

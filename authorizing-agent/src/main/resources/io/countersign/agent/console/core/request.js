@@ -3,15 +3,16 @@ import { fromBase64, hex, isHex, sha256 } from './bytes.js';
 import { hashOf } from './digest.js';
 import { CheckFailed, check } from './errors.js';
 import { verifyJob } from './job.js';
-import { readJson, readVersioned } from './json.js';
+import { readJson, readVersioned, shaped } from './json.js';
 import { parseJws, verifyJws } from './jws.js';
 import { ADMIN_KEY } from './ring.js';
+import { FILE_PURPOSES } from './subject.js';
 
 /** @import {Bytes} from './bytes.js' */
 /** @import {Ring} from './ring.js' */
 
 /**
- * @typedef {{name: string, purpose: string, alg: string, size: number, digest: string}} Document
+ * @typedef {{name: string, purpose: string, alg: string, size: number, digest: string, subject?: import('./subject.js').Subject}} Document
  * @typedef {Document & {key: string, mode: string, form: string, requester: string, notBefore: number,
  *   notAfter: number, nonce: string, note?: string, loseKeys?: string}} Request the signed payload
  * @typedef {{id: string, text: string, request: Request, job?: Record<string, string>}} Signed
@@ -30,11 +31,13 @@ import { ADMIN_KEY } from './ring.js';
 const DOCUMENT = { name: String, purpose: String, alg: String, size: Number, digest: String };
 const VALIDITY = { v: Number, key: String, requester: String, notBefore: Number, notAfter: Number };
 const REQUEST = { ...DOCUMENT, ...VALIDITY, mode: String, form: String, nonce: String };
-const OPTIONAL = { note: String, loseKeys: String };
-const BATCH = { v: Number, entries: [{ ...DOCUMENT, content: String }] };
+const SUBJECT = { name: String, size: Number, sha256: String, format: String, parameters: { '*': String } };
+const OPTIONAL = { note: String, loseKeys: String, subject: SUBJECT };
+const ENTRY = { ...DOCUMENT, content: String };
+const BATCH = { v: Number, entries: [Object] };
 const GRANT = { ...VALIDITY, purposes: [String], count: Number };
 const USABLE = ['document', 'x509', 'crl', 'ocsp', 'csr', 'cms', 'jws', 'timestamp', 'licence', 'ssh'];
-const LAST_SECOND = 253_402_300_799;
+export const LAST_SECOND = 253_402_300_799;
 
 /** Returns true if the text has a character that could hide or reorder others. @param {string} text */
 export const hasControls = (text) => /[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/u.test(text.replace(/[\u200c\u200d]/g, ' '));
@@ -53,10 +56,20 @@ export function requireRemark(code, text) {
 }
 
 /** @param {string} code @param {Document} document @param {boolean} enclosed */
-function requireDocumentForm(code, { name, alg, size, digest }, enclosed) {
+function requireDocumentForm(code, { name, purpose, alg, size, digest, subject }, enclosed) {
   check(/^(RSASSA-(PKCS1-v1_5|PSS)-SHA(256|384|512)|Ed25519)$/.test(alg), code, 'the algorithm is unknown');
   check(isHex(digest, Number(hashOf(alg).slice(-3)) / 8), code, 'the digest does not suit the algorithm');
   check(size >= (enclosed ? 0 : -1), code, 'the size is negative');
+  requireName(code, name);
+  if (!subject) return;
+  requireName(code, subject.name);
+  const words = [subject.format, ...Object.keys(subject.parameters)].every((word) => /^[a-z0-9-]{1,32}$/.test(word));
+  const values = subject.size >= 0 && isHex(subject.sha256, 32) && !Object.values(subject.parameters).some(hasControls);
+  check(words && values && FILE_PURPOSES.includes(purpose), code, 'the subject is malformed, or the purpose takes none');
+}
+
+/** @param {string} code @param {string} name */
+function requireName(code, name) {
   const plain = name && name.length <= 255 && !name.includes('/') && !hasControls(name);
   check(plain, code, "a document's name must have 1 to 255 characters, no '/' and no control characters");
 }
@@ -68,7 +81,7 @@ function readRequest(payload) {
   const request = readVersioned('request', payload, { 1: REQUEST, 2: { ...REQUEST, note: String }, 3: { ...REQUEST, ...optional } });
   requireRemark('request', request.note);
   const loses = request.purpose === 'admin' && /^[a-z0-9-]{1,32}(,[a-z0-9-]{1,32})*$/.test(request.loseKeys ?? '');
-  check(request.v < 3 || loses, 'request', 'version 3 needs loseKeys and the purpose admin');
+  check(request.v < 3 || (request.loseKeys === undefined ? request.subject : loses), 'request', 'version 3 needs a subject, or loseKeys and the purpose admin');
   return request;
 }
 
@@ -171,8 +184,10 @@ export async function verifyContent(request, content) {
 
 /** @param {Bytes} bytes */
 function readBatch(bytes) {
-  /** @type {{entries: (Document & {content: string})[]}} */
-  const { entries } = readVersioned('batch', bytes, { 1: BATCH });
+  /** @type {{v: number, entries: (Document & {content: string})[]}} */
+  const { v, entries } = readVersioned('batch', bytes, { 1: BATCH, 2: BATCH });
+  for (const entry of entries) shaped('batch', entry, entry.subject ? { ...ENTRY, subject: SUBJECT } : ENTRY, 'an entry');
+  check((v === 2) === entries.some((entry) => entry.subject), 'batch', 'a batch has version 2 exactly if an entry has a subject');
   check(entries.length >= 1 && entries.length <= 1000, 'batch', 'a batch has 1 to 1,000 entries');
   return Promise.all(
     entries.map(async (entry) => {

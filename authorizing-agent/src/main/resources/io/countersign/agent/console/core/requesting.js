@@ -2,6 +2,8 @@
 import { base64, base64url, fromBase64, fromBase64url, fromHex, hex, random, sha256 } from './bytes.js';
 import { hashFile, hashOf } from './digest.js';
 import { check } from './errors.js';
+import { bytesOf } from './fields.js';
+import { overview } from './history.js';
 import { writeJson } from './json.js';
 import { signJws } from './jws.js';
 import { hasControls, requestingCard, requireDescribed, verifyRequest } from './request.js';
@@ -55,9 +57,6 @@ export function ownRights({ ring, card }, wanted = (key) => formatsFor(key).leng
     .flatMap(({ name, keys }) => usable.filter((key) => keys.includes(key.name)).map((key) => ({ requester: name, key })));
 }
 
-/** @param {Blob} blob */
-const bytesOf = async (blob) => new Uint8Array(await blob.arrayBuffer());
-
 /** @param {File} file @param {File | undefined} certificate @param {string} alg @param {Watch} watch @returns {Promise<Source>} */
 async function sourceOf(file, certificate, alg, watch) {
   if (certificate && certificate.size > MAX_CERTIFICATES) throw new Error("That is too large for a certificate. Choose the key's certificate.");
@@ -85,7 +84,19 @@ async function prepare(session, { format, key, alg, time }, file, certificate, w
   if (edwards && format.name === 'openpgp') content = new Blob([fromHex(await hashFile(content, hashOf(alg), watch))]);
   if (edwards) source.content = base64url(await bytesOf(content));
   const digest = bytes.length ? await hashFile(content, hashOf(alg), watch) : fileDigest;
-  return { source, content, digest, purpose: input.purpose, suffix: input.suffix };
+  return { source, content, digest, purpose: input.purpose, suffix: input.suffix, parameters: input.parameters };
+}
+
+/**
+ * Gives nothing if the ring takes no subjects, or the request itself has the file's SHA-256.
+ * @param {Session} session @param {File} file
+ * @param {{format: Format, alg: string, source: Source, parameters: Record<string, string>}} terms @param {Watch} watch
+ */
+async function subjectOf(session, file, { format, alg, source, parameters }, watch) {
+  const hashed = hashOf(alg) === 'SHA-256';
+  if ((hashed && format.name === 'raw') || !(session.ring.version >= 5 || (await overview(session, '')).subjects)) return undefined;
+  const digest = hashed ? hex(fromBase64url(source.digest)) : await hashFile(file, 'SHA-256', watch);
+  return { name: requestName(file.name, ''), size: file.size, sha256: digest, format: format.name, parameters: Object.fromEntries(Object.entries(parameters).sort()) };
 }
 
 /** Returns true if the signature cannot be verified and encoded without the file. @param {Request} request */
@@ -112,9 +123,10 @@ export function requestName(name, suffix) {
 export async function submit(session, { requester, key, format, file, certificate, note }, watch) {
   const alg = algorithmFor(key, format) ?? '';
   const time = validity(session, VALID_SECONDS);
-  const { source, content, digest, purpose, suffix } = await prepare(session, { format, key: key.name, alg, time: time.notBefore }, file, certificate, watch);
+  const { source, content, digest, purpose, suffix, parameters } = await prepare(session, { format, key: key.name, alg, time: time.notBefore }, file, certificate, watch);
   const terms = { key: key.name, purpose, alg, digest, name: requestName(file.name, suffix), requester, ...time, nonce: format.code + hex(random(15)), note };
-  return { id: await send(session, terms, content, watch.signal), source };
+  const subject = await subjectOf(session, file, { format, alg, source, parameters }, watch);
+  return { id: await send(session, { ...terms, subject }, content, watch.signal), source };
 }
 
 /** Returns the times of a request that begins now, and ends with the card at the latest. @param {Session} session @param {number} seconds */
@@ -129,11 +141,11 @@ export function validity(session, seconds) {
  * Signs and submits a request, and returns its id.
  * @param {Session} session @param {Omit<Request, 'mode' | 'size' | 'form'>} terms @param {Blob} content @param {AbortSignal} [signal]
  */
-export async function send(session, { key, purpose, alg, digest, name, requester, notBefore, notAfter, nonce, note }, content, signal) {
+export async function send(session, { key, purpose, alg, digest, name, requester, notBefore, notAfter, nonce, note, subject }, content, signal) {
   const enclosed = content.size <= MAX_CONTENT;
   const request = {
-    v: note ? 2 : 1, key, purpose, alg, mode: 'any', digest, size: content.size, name, form: enclosed ? 'content' : 'digest',
-    requester, notBefore, notAfter, nonce, note: note || undefined,
+    v: subject ? 3 : note ? 2 : 1, key, purpose, alg, mode: 'any', digest, size: content.size, name, form: enclosed ? 'content' : 'digest',
+    requester, notBefore, notAfter, nonce, note: note || undefined, subject,
   };
   const text = await signJws(session.card, 'request', request);
   const { id } = await verifyRequest(session.ring, hex(await sha256(writeJson(request))), text);

@@ -1,23 +1,24 @@
 // Searches a CA's certificates, which the web server verifies with its key.
-import { authoritiesOf, caFile, requestersFor } from '../core/certificates.js';
+import { allMatches, authoritiesOf, caFile, nextMatches, requestersFor } from '../core/certificates.js';
+import { CERTIFICATES_HEAD, certificateLine } from '../core/csv.js';
 import { queryOf } from '../core/history.js';
+import { LAST_SECOND } from '../core/request.js';
 import { listOwn } from '../core/requesting.js';
 import { dateTime, h, safeText, time } from '../ui/dom.js';
 import { badge, button, card, empty, errorNotice, field, form, pageHead, save, table } from '../ui/parts.js';
 import { REASONS, askToRevoke } from './certifying.js';
+import { exportButtons } from './export.js';
 import { polled } from './live.js';
 import { stateBadge } from './progress.js';
 
-/** @import {Authority} from '../core/certificates.js' */
+/** @import {Authority, Row} from '../core/certificates.js' */
 /** @import {Visit} from './routes.js' */
-/** @typedef {{serial: string, names: string[], keyId: string, notAfter: number, state: string, revoked: number, reason: string}} Row */
 /** @typedef {Record<string, string>} Typed the fields of the search, as the address has them */
 
 /** @type {Record<string, [string, import('../ui/parts.js').Tone]>} */
 const STATES = { valid: ['Valid', 'ok'], expiring: ['Expiring', 'warn'], revoked: ['Revoked', 'bad'], expired: ['Expired', 'neutral'] };
 const NAMES_SHOWN = 5;
 const REQUESTS_SHOWN = 10;
-const LAST_SECOND = 253_402_300_799;
 
 /** @param {Typed} typed */
 const address = (typed) => `#/certificates/${encodeURIComponent(queryOf(typed))}`;
@@ -36,11 +37,15 @@ export async function certificatesPage(visit) {
   const download = (/** @type {string} */ label, /** @type {string} */ part) => button(label, async () => save(await caFile(session, authority, part), signal));
   const issuers = authority.type === 'x509' ? requestersFor(session, authority.key, 'x509') : [];
   const requesters = [...new Set([...issuers, ...requestersFor(session, authority.key, 'crl')])];
-  const { before, ...conditions } = typed;
+  const { before, name, match, ...conditions } = typed;
   const expiresBefore = before ? Math.max(0, Date.parse(`${before}T00:00:00`) / 1000) : undefined;
+  const search = { ...conditions, ...authority, expiresBefore, [match === 'whole' ? 'name' : 'namePart']: name };
+  const exports = exportButtons({
+    noun: 'certificate', owner: authority.key, head: CERTIFICATES_HEAD, line: certificateLine, pages: () => allMatches(session, search, signal),
+  }, signal);
   const [found, own] = await Promise.all([
-    session.post('/api/certificates', { ...conditions, ...authority, expiresBefore, after })
-      .then((page) => results(visit, authority, typed, after, page)).catch((error) => [errorNotice(error), h('div', {}, button('Try again', visit.reload))]),
+    nextMatches(session, search, after, signal)
+      .then((page) => results(visit, authority, typed, after, page, exports)).catch((error) => [errorNotice(error), h('div', {}, button('Try again', visit.reload))]),
     requesters.length > 0 && polled(signal, () => listOwn(session, requesters), (views) => ownTable(views.filter((view) => view.key === authority.key))).catch(errorNotice),
   ]);
   return h('div', { class: 'stack' },
@@ -63,7 +68,9 @@ function searchForm({ reload }, all, authority, typed) {
     const wanted = address({ ...authority, .../** @type {Typed} */ (Object.fromEntries(new FormData(element))) });
     if (wanted === location.hash) reload();
     else location.hash = wanted;
-  }, h('div', { class: 'grid' }, field('Authority', choice), field('Name', text('name', ssh ? 'A whole principal' : 'A whole name: www.example.com'))),
+  }, h('div', { class: 'grid' }, field('Authority', choice), field('Name', text('name', ssh ? 'A principal' : 'example.com')),
+    field('Match', h('select', { name: 'match' },
+      h('option', { value: '' }, 'Any part of a name'), h('option', { value: 'whole', selected: typed.match === 'whole' }, 'A whole name (faster)')))),
   h('div', { class: 'grid' },
     field('Serial number', text('serial')), ssh && field('Key id', text('keyId')),
     field('State', h('select', { name: 'state' }, h('option', { value: '' }, 'Any'),
@@ -73,8 +80,11 @@ function searchForm({ reload }, all, authority, typed) {
   return element;
 }
 
-/** @param {Visit} visit @param {Authority} authority @param {Typed} typed @param {string} after @param {{certificates: Row[], next: string}} page */
-function results(visit, authority, typed, after, { certificates, next }) {
+/**
+ * @param {Visit} visit @param {Authority} authority @param {Typed} typed @param {string} after
+ * @param {{certificates: Row[], next: string}} page @param {HTMLElement[]} exports
+ */
+function results(visit, authority, typed, after, { certificates, next }, exports) {
   const { session, signal } = visit;
   const revokers = requestersFor(session, authority.key, 'crl');
   const boxes = certificates.map(({ serial }) => h('input', { type: 'checkbox', 'aria-label': `Select ${serial}` }));
@@ -97,9 +107,9 @@ function results(visit, authority, typed, after, { certificates, next }) {
 
   const link = (/** @type {string} */ label, /** @type {string} */ from) => h('a', { class: 'button', href: address({ ...authority, ...typed, after: from }) }, label);
   return card(null,
-    rows.length ? table('Certificates', ['Names', 'Serial number', 'Expires', 'State', 'File'], rows) : empty(next ? 'No match so far. The search goes on in the next page.' : 'No certificate matches'),
+    rows.length ? table('Certificates', ['Names', 'Serial number', 'Expires', 'State', 'File'], rows) : empty(after ? 'No further certificate matches' : 'No certificate matches'),
     h('div', { class: 'row' }, rows.length > 0 && revokers.length > 0 && [button('Select all', selectAll), button('Revoke the selected', revoke, 'danger')],
-      after && link('First page', ''), next && link('Next page', next)));
+      after && link('First page', ''), next && link('Next page', next), rows.length > 0 && exports));
 }
 
 /** @param {Row} row */

@@ -14,6 +14,9 @@ const MAIN_CLAIMS = ['repository', 'subject', 'branch', 'tag', 'ref', 'commit'];
 /** Shows a text as its author's claim. @param {Comment} comment */
 export const says = ({ author, text }) => h('span', { class: 'says' }, safeText(author), ' says: ', h('q', {}, safeText(text)));
 
+/** @param {string} name @param {string} reason */
+export const refusalLine = (name, reason) => h('span', { class: 'says refusal small' }, safeText(name), ' refused: ', h('q', {}, safeText(withoutCodes(reason))));
+
 /** @param {Signed} signed */
 export const noteOf = ({ request: { requester, note } }) => note && says({ author: requester, text: note });
 

@@ -1,15 +1,17 @@
 // Compares a request with the approver's own files. They are read in this page; only a CSR is sent to the server.
 import { hex, utf8 } from '../core/bytes.js';
-import { compareCopy, isNamedAfter } from '../core/copy.js';
+import { compareCopy, isNamedAfter, needsCopy } from '../core/copy.js';
+import { trustedComment } from '../core/derive.js';
+import { fileOf } from '../core/subject.js';
 import { fill, h, safeText } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
-import { badge, button, card, errorNotice, facts, field, notice } from '../ui/parts.js';
-import { decoded, warningList } from './document.js';
+import { badge, button, card, copyable, errorNotice, facts, field, notice } from '../ui/parts.js';
+import { decoded, sentence, warningList } from './document.js';
 
 /** @import {BatchEntry, Request} from '../core/request.js' */
 /** @import {Finding, Wanted} from '../core/copy.js' */
 /** @typedef {'none' | 'matches' | 'differs' | 'incomplete'} Match `none` also if a file cannot be compared */
-/** @typedef {{match: Match, message: Node}} Result */
+/** @typedef {{match: Match, message: Node | null, confirmed?: boolean}} Result `confirmed` as in a finding */
 /** @typedef {(files: File[], watch: import('../core/digest.js').Watch) => Promise<Result>} Compare */
 
 const LARGEST_CSR = 64 << 10;
@@ -18,15 +20,20 @@ const ASK_WHY = 'Ask the requester why, before you decide.';
 /** The rest of the sentence after a matching file's name, by format. @type {Record<string, string>} */
 const COVERED = {
   raw: 'has the digest that the requester signed.',
-  openpgp: 'is what this OpenPGP signature covers, together with:',
-  'openpgp-clear': 'is the text that this OpenPGP signature covers, apart from line ends and trailing blanks, together with:',
-  sshsig: 'is what this SSH signature covers, together with:',
+  openpgp: 'is what this OpenPGP signature covers.',
+  'openpgp-clear': 'is the text that this OpenPGP signature covers, apart from line ends and trailing blanks.',
+  sshsig: 'is what this SSH signature covers.',
   minisign: 'is what this minisign signature covers.',
-  cms: 'is what this CMS signature covers, together with the attributes above.',
-  jws: 'is the payload of this JWS, which also covers the header above.',
+  cms: 'is what this CMS signature covers.',
+  jws: 'is the payload of this JWS, which also covers its header.',
   jar: 'has the manifest and the entries that this JAR signature covers. It does not cover their dates, empty folders or other signatures.',
+  rpm: 'has the header that this RPM signature covers, and the payload whose digest is in that header.',
+  authenticode: 'is what this Authenticode signature covers, apart from its checksum and other signatures.',
+  dsse: 'is the statement that this DSSE signature covers. The artifacts that it names are not compared.',
+  cosign: 'is the payload that this signature covers. The image that it names is not compared.',
+  sigstore: 'is what this Sigstore signature covers.',
   licence: 'has the SHA-256 that is to be signed.',
-  ssh: 'is the public key that this certificate is for, on the terms above.',
+  ssh: 'is the public key that this certificate is for, on the terms shown.',
 };
 
 /** The word for the approver's file, by purpose; otherwise it is a document. @type {Record<string, string>} */
@@ -34,7 +41,7 @@ const NOUNS = { licence: 'package', ssh: 'key' };
 
 /**
  * Makes the card that takes files, whether chosen or dropped anywhere on the page.
- * @param {{compare: Compare, several: boolean, csr: boolean, spoken: Request | null, onMatch: (match: Match) => void, signal: AbortSignal}} options
+ * @param {{compare: Compare, several: boolean, csr: boolean, spoken: Request | null, onMatch: (match: Match, confirmed?: boolean) => void, signal: AbortSignal}} options
  *   `spoken` is a request whose digest may be typed instead
  */
 export function copiesCard({ compare, several, csr, spoken, onMatch, signal }) {
@@ -46,11 +53,11 @@ export function copiesCard({ compare, several, csr, spoken, onMatch, signal }) {
     h('span', { class: 'muted small' }, csr ? 'A certificate request (CSR) is sent to this server. Other files stay on this device.' : 'Files stay on this device.'));
   let turn = new AbortController();
 
-  /** @param {{match: Match, message: Node | null}} outcome */
-  function show({ match, message }) {
+  /** @param {Result} outcome */
+  function show({ match, message, confirmed }) {
     const forget = ['differs', 'incomplete'].includes(match) && h('div', {}, button('Forget this comparison', () => show({ match: 'none', message: null })));
     keepingFocus(() => fill(result, message, forget));
-    onMatch(match);
+    onMatch(match, confirmed);
   }
 
   /** @param {File[]} files */
@@ -83,7 +90,7 @@ export function copiesCard({ compare, several, csr, spoken, onMatch, signal }) {
 /**
  * @param {string} text
  * @param {string} digest
- * @returns {{match: Match, message: Node | null}}
+ * @returns {Result}
  */
 function compareDigest(text, digest) {
   const typed = text.replace(/[\s:]/g, '').toLowerCase();
@@ -94,33 +101,42 @@ function compareDigest(text, digest) {
 }
 
 /**
+ * @param {string} id
  * @param {Wanted} wanted
  * @param {(file: File) => unknown} found called if the file is the signed bytes themselves
  * @returns {Compare}
  */
-export function oneCopy(wanted, found) {
+export function oneCopy(id, wanted, found) {
   const noun = NOUNS[wanted.purpose] ?? 'document';
   return async ([file], watch) => {
     const finding = await compareCopy(file, wanted, watch);
     const name = safeText(file.name);
     if (finding.verdict === 'differs') {
-      return { match: 'differs', message: notice('bad', `This is not the ${noun}`, name, ` is not what the signature would cover. ${ASK_WHY}`) };
+      return { match: 'differs', message: notice('bad', `This is not the ${noun}`, name, finding.why ? safeText(`: ${finding.why}.`) : ' is not what the signature would cover.', ` ${ASK_WHY}`) };
     }
     if (finding.verdict === 'unknown') {
-      return { match: 'none', message: notice('info', 'This file cannot be compared', name, ` is neither confirmed nor ruled out: ${finding.why}. ${wayOn(wanted)}`) };
+      const verdict = notice('info', 'This file cannot be compared', name, ` is neither confirmed nor ruled out: ${finding.why}. ${wayOn(wanted)}`);
+      return { match: 'none', message: h('div', { class: 'stack' }, verdict, (wanted.subject || (wanted.form === 'digest' && wanted.size >= 0)) && inTerminal(id, 'FILE')) };
     }
-    if (finding.format === 'raw') await found(file);
-    const also = finding.also.length > 0 && facts(finding.also.map(([label, value]) => [label, safeText(value)]));
-    return { match: 'matches', message: h('div', { class: 'stack' }, notice('ok', `This is the ${noun}`, name, ` ${COVERED[finding.format]}`), also) };
+    const { format, parameters, confirmed } = finding;
+    if (format === 'raw') await found(file);
+    const comment = format === 'minisign' && trustedComment(wanted.content);
+    const also = Object.entries(comment ? { 'trusted comment': comment } : confirmed ? {} : parameters);
+    const message = h('div', { class: 'stack' }, notice('ok', `This is the ${noun}`, name, ` ${COVERED[format]}`),
+      wanted.subject && !confirmed && notice('warn', 'Your copy does not confirm the stated size and SHA-256', 'The requester’s file may differ in what is not signed.'),
+      also.length > 0 && facts(also.map(([label, value]) => [sentence(label), safeText(value)])));
+    return { match: 'matches', confirmed, message };
   };
 }
 
 /** Names the next step after a file that cannot be compared. @param {Wanted} wanted */
-function wayOn({ content, form, size }) {
-  if (content) return 'You can still decide without it.';
-  if (size < 0) return 'Get the digest from the requester, and enter it above.';
-  return form === 'content' ? '' : 'Use countersign approve --document FILE, or ask for a detached signature, such as CMS.';
+function wayOn(wanted) {
+  if (wanted.content && !needsCopy(wanted)) return 'You can still decide without it.';
+  return wanted.size < 0 ? 'Get the digest from the requester, and enter it above.' : '';
 }
+
+/** @param {string} id @param {'FILE' | 'DIR'} copy */
+const inTerminal = (id, copy) => [h('p', {}, 'An approver with a card can compare in a terminal:'), copyable('command', `countersign approve ${id} --document ${copy}`)];
 
 /**
  * Returns the CSR in a file, or null. A private key that was chosen by mistake, or shares the file, must not leave the page.
@@ -157,41 +173,49 @@ export function csrCopy(judge, otherwise) {
 /** @type {Record<Finding['verdict'], [string, import('../ui/parts.js').Tone]>} */
 const MARKS = { matches: ['Matches your copy', 'ok'], unknown: ['Cannot be compared', 'info'], differs: ['Differs from your copy', 'bad'] };
 
+/** @param {BatchEntry} entry */
+const isUnseen = (entry) => !entry.content || needsCopy(entry);
+
 /**
  * Matches files with entries by name. Several choices add up.
+ * @param {string} id
  * @param {(BatchEntry & Wanted)[]} entries
  * @param {HTMLElement[]} marks
  * @returns {Compare}
  */
-export function batchCopies(entries, marks) {
-  /** @type {Map<number, Finding['verdict']>} */
-  const verdicts = new Map();
+export function batchCopies(id, entries, marks) {
+  /** @type {Map<number, Finding>} */
+  const findings = new Map();
   return async (files, { signal, onProgress }) => {
     for (const [slot, entry] of entries.entries()) {
       const watch = { signal, onProgress: (/** @type {number} */ part) => onProgress?.((slot + part) / entries.length) };
-      /** @type {Finding['verdict'][]} */
+      /** @type {Finding[]} */
       const found = [];
-      for (const file of files) if (isNamedAfter(entry.name, file.name)) found.push((await compareCopy(file, entry, watch)).verdict);
-      const best = /** @type {const} */ (['matches', 'differs', 'unknown']).find((verdict) => found.includes(verdict));
+      for (const file of files) if (isNamedAfter(entry, file.name)) found.push(await compareCopy(file, entry, watch));
+      const [best] = ['matches', 'differs', 'unknown'].flatMap((verdict) => found.filter((one) => one.verdict === verdict));
       if (!best) continue;
-      verdicts.set(slot, best);
-      fill(marks[slot], badge(...MARKS[best]));
+      findings.set(slot, best);
+      fill(marks[slot], badge(...MARKS[best.verdict]), ' ', best.verdict === 'matches'
+        ? entry.subject && !best.confirmed && badge('Stated SHA-256 not confirmed', 'warn')
+        : best.why && h('span', { class: 'small' }, safeText(sentence(best.why))));
       watch.onProgress(1);
     }
     /** @param {Finding['verdict']} verdict */
-    const having = (verdict) => entries.filter((_, slot) => verdicts.get(slot) === verdict);
+    const having = (verdict) => entries.filter((_, slot) => findings.get(slot)?.verdict === verdict);
     /** @param {BatchEntry[]} some */
-    const names = (some) => safeText(some.slice(0, 5).map((entry) => entry.name).join(', ') + (some.length > 5 ? ` and ${some.length - 5} more` : ''));
-    if (having('differs').length) return { match: 'differs', message: notice('bad', 'Not all copies match', 'These differ: ', names(having('differs'))) };
-    const missing = entries.filter((entry, slot) => !entry.content && !verdicts.has(slot));
+    const names = (some, most = 5) =>
+      safeText(some.slice(0, most).map((entry) => fileOf(entry).name).join(', ') + (some.length > most ? ` and ${some.length - most} more` : ''));
+    if (having('differs').length) return { match: 'differs', message: notice('bad', 'Not all copies match', 'These differ: ', names(having('differs'), Infinity)) };
+    const missing = entries.filter((entry, slot) => isUnseen(entry) && !findings.has(slot));
     const open = having('unknown');
-    const complete = !missing.length && open.every((entry) => entry.content);
+    const complete = !missing.length && !open.some(isUnseen);
     const tone = !complete ? 'warn' : having('matches').length && !open.length ? 'ok' : 'info';
     return {
       match: !complete ? 'incomplete' : having('matches').length ? 'matches' : 'none',
       message: notice(tone, `Your copies match ${having('matches').length} of ${entries.length} entries`,
         missing.length > 0 && h('div', {}, 'Add your copies of ', names(missing)),
-        open.length > 0 && h('div', {}, 'These cannot be compared: ', names(open), !complete && '. Ask the requester to send them one by one.')),
+        open.length > 0 && h('div', {}, 'These cannot be compared: ', names(open), !complete && '. Ask the requester to send them one by one.'),
+        open.length > 0 && inTerminal(id, 'DIR')),
     };
   };
 }

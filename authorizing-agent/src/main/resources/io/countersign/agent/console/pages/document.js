@@ -2,9 +2,11 @@
 import { base64url, fromBase64 } from '../core/bytes.js';
 import { readJson } from '../core/json.js';
 import { ADMIN_KEY } from '../core/ring.js';
+import { fileOf } from '../core/subject.js';
 import { dateTime, fill, h, safeText, size } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { badge, button, errorNotice, facts, notice } from '../ui/parts.js';
+import { fileFacts, fileLine } from './file.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
 /** @import {BatchEntry, Grant, Signed} from '../core/request.js' */
@@ -41,7 +43,7 @@ export function lossWarnings({ request: { loseKeys } }) {
 }
 
 /** The headline of a request that the node has not described. @param {Signed} signed */
-export const plainHeadline = (signed) => [...lossWarnings(signed), signed.request.name].join('; ');
+export const plainHeadline = (signed) => [...lossWarnings(signed), fileOf(signed.request).name].join('; ');
 
 /** @param {string[]} warnings */
 export function warningList(warnings) {
@@ -105,7 +107,7 @@ export function reviewed(described, content, inFull) {
   const details = described.items.filter((item) => item.detail);
   const element = h('div', { class: 'stack' }, changeList(described.changes), itemList(described.items.filter((item) => !item.detail)),
     details.length > 0 && folded('Technical details', itemList(details)),
-    described.kind === 'binary' && h('p', { class: 'muted' }, 'It cannot be shown. Download it, or compare it with your own copy below.'),
+    described.kind === 'binary' && h('p', { class: 'muted' }, 'It cannot be shown. Download it, or compare it with your own copy.'),
     described.cut && leftOut('Not everything is shown.', async () => {
       const all = await inFull();
       keepingFocus(() => fill(element, warningList(all.warnings.slice(described.warnings.length)), reviewed(all, content, inFull)));
@@ -188,7 +190,8 @@ export function batchList(entries, describe) {
   /** Each description sends the whole batch, so they go one at a time. @type {Promise<unknown>} */
   let queue = Promise.resolve();
   /** @type {(entry: BatchEntry, slot: number) => HTMLElement} */
-  const item = ({ name, purpose, size: bytes, alg, digest, content }, slot) => {
+  const item = ({ name, purpose, size: bytes, alg, digest, content, subject }, slot) => {
+    const file = fileOf({ name, subject });
     const body = h('div', { class: 'stack' });
     const details = content && h('details', { open: slot < FIRST_ENTRIES }, h('summary', {}, 'Content'), body);
     details?.addEventListener('toggle', () => {
@@ -199,15 +202,17 @@ export function batchList(entries, describe) {
           reviewed(described, content, () => describe(slot, true))),
         (error) => fill(body, errorNotice(error)));
     });
-    return h('li', {}, h('div', { class: 'row' }, h('strong', {}, safeText(name)), marks[slot]),
-      h('div', { class: 'muted small' }, `${purpose} · ${sizeOf(bytes)}`), folded('Digest', h('code', {}, digest), alg), details);
+    return h('li', {}, h('div', { class: 'row' }, h('strong', {}, safeText(file.name)), marks[slot]),
+      fileLine(file) || h('div', { class: 'muted small' }, `${purpose} · ${sizeOf(bytes)}`),
+      folded('Details', file.format && fileFacts(file), facts([['Signed digest', h('code', {}, digest)], ['Algorithm', alg]])), details);
   };
   const list = h('ol', { class: 'entries' }, entries.slice(0, FIRST_ENTRIES).map(item));
   const more = entries.length > FIRST_ENTRIES && leftOut(`${entries.length - FIRST_ENTRIES} more entries are not shown.`, () => {
     list.append(...entries.slice(FIRST_ENTRIES).map((entry, at) => item(entry, at + FIRST_ENTRIES)));
     keepingFocus(() => more && more.remove());
   });
-  return { element: h('div', { class: 'stack' }, list, more), marks };
+  const stated = entries.some((entry) => entry.subject) && h('p', { class: 'muted small' }, 'Each file is as the requester states it, until your copy matches.');
+  return { element: h('div', { class: 'stack' }, stated, list, more), marks };
 }
 
 /**

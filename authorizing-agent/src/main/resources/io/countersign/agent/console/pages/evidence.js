@@ -1,10 +1,13 @@
 // Has the web server check an evidence file against the ring's records. The document is hashed in this page.
 import { base64url } from '../core/bytes.js';
+import { compareCopy } from '../core/copy.js';
 import { hashFile } from '../core/digest.js';
+import { fileOf, plainName } from '../core/subject.js';
 import { dateTime, fill, h, safeText } from '../ui/dom.js';
 import { card, errorNotice, facts, notice, pageHead, table } from '../ui/parts.js';
 import { commentsCard, jobCard, says } from './context.js';
-import { decoded, sizeOf } from './document.js';
+import { decoded, sentence, sizeOf } from './document.js';
+import { fileCard } from './file.js';
 
 const MAX_EVIDENCE = 8 << 20;
 /** A smaller document is sent along, so that the server can check its type. */
@@ -13,7 +16,8 @@ const MAX_CONTENT = 1 << 20;
 /**
  * @typedef {{name: string, approvals: {agent: string, via?: {text: string}, comments?: Record<string, string>}[]}} Device
  * @typedef {{good: false, check: string, detail: string} | {good: true, digest: string, size: number,
- *   documentChecked: boolean, evidence: {name: string, key: string, algorithm: string, requester: string,
+ *   documentChecked: boolean, signature?: {extension: string, content: string, whole: boolean},
+ *   evidence: {file?: import('../core/subject.js').Subject, name: string, key: string, algorithm: string, requester: string,
  *   request: string, record: number, released: number, devices: Device[], note?: string, job?: Record<string, string>,
  *   under?: {kind: string, number: number, count: number, note?: string}}}} Report
  */
@@ -33,7 +37,11 @@ export function evidencePage({ session }) {
     const ask = async () => {
       const text = evidence.size <= MAX_EVIDENCE && decoded(new Uint8Array(await evidence.arrayBuffer()));
       if (!text) throw new Error('This file is not evidence: it is empty, too large or not text. Is it the document or the signature?');
-      return report(await session.post('/api/evidence', { evidence: text, document: document && (await describe(document)) }));
+      /** @type {Report} */
+      const alone = await session.post('/api/evidence', { evidence: text });
+      if (!document || !alone.good) return report(alone);
+      const finding = await compareInFormat(document, alone);
+      return finding ? report(alone, finding) : report(await session.post('/api/evidence', { evidence: text, document: await describe(document) }));
     };
     const shown = await ask().catch(errorNotice);
     if (mine === turn) fill(result, shown);
@@ -79,18 +87,29 @@ async function describe(file) {
   return { size: file.size, digests, content };
 }
 
-/** @param {Report} found */
-function report(found) {
+/** Gives nothing if the request names no format: the server then checks the document. @param {File} copy @param {Report & {good: true}} found */
+function compareInFormat(copy, { size, digest, evidence: { name, algorithm, file } }) {
+  const subject = file?.format && file.sha256 ? file : undefined;
+  if (['', 'raw'].includes(fileOf({ name, subject }).format)) return undefined;
+  return compareCopy(copy, { name, purpose: 'document', alg: algorithm, size, digest, subject, form: 'content', content: null, publicKey: '' });
+}
+
+/** @param {Report} found @param {import('../core/copy.js').Finding} [finding] */
+function report(found, finding) {
+  if (finding?.verdict === 'differs') return notice('bad', 'This is not the signed document', safeText(sentence(finding.why ?? '')));
   if (!found.good) return notice('bad', found.check === 'request:digest' ? 'This is not the signed document' : 'The check failed', safeText(found.detail));
   const { name, key, algorithm, requester, request, record, released, devices, under, note } = found.evidence;
   const comments = new Map(devices.flatMap((device) => device.approvals).flatMap((one) => Object.entries(one.comments ?? {}))
     .map(([author, text]) => [`${author} ${text}`, { author, text }]));
   return [
-    found.documentChecked
+    found.documentChecked || finding?.verdict === 'matches'
       ? notice('ok', 'The evidence is valid, and this is its document')
-      : notice('info', 'The evidence is valid', 'Add the document to see whether it is the one that was signed.'),
+      : notice('info', 'The evidence is valid', finding
+        ? ['The document cannot be compared here. Use ', h('code', {}, 'countersign verify --evidence'), '.']
+        : 'Add the document to see whether it is the one that was signed.'),
+    fileCard(found.evidence.file, finding?.verdict === 'matches' && finding.confirmed),
     card('Signature', facts([
-      ['Document', [safeText(name), ` (${sizeOf(found.size)})`]], ['Digest', h('code', {}, found.digest)],
+      ['Signed bytes', [safeText(plainName(name)), ` (${sizeOf(found.size)})`]], ['Digest', h('code', {}, found.digest)],
       ['Key', `${key}, ${algorithm}`], ['Requester', requester], ['Released', dateTime(released)],
       under && ['Signed under', `A ${under.kind}: number ${under.number} of ${under.count}`],
       note && ['Note', says({ author: requester, text: note })],

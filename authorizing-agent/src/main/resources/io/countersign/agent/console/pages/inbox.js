@@ -3,11 +3,13 @@ import { pause } from '../core/calls.js';
 import { principals } from '../core/delegating.js';
 import { CallFailed, CheckFailed, NotAllowed } from '../core/errors.js';
 import { isOwn, serves } from '../core/rights.js';
-import { announce, fill, h, safeText, time, withoutCodes } from '../ui/dom.js';
+import { fileOf, plainName } from '../core/subject.js';
+import { announce, fill, h, safeText, time } from '../ui/dom.js';
 import { arrange, keepingFocus } from '../ui/list.js';
 import { badge, button, empty, icon, pageHead } from '../ui/parts.js';
-import { jobFacts, noteOf } from './context.js';
+import { jobFacts, noteOf, refusalLine } from './context.js';
 import { headlineOf, plainHeadline, review } from './document.js';
+import { fileLine } from './file.js';
 import { staleNotice } from './live.js';
 import { approvals, approvedFor, decisionOf, isOver, refusalsOf, stateBadge } from './progress.js';
 import { rehearsalNotice } from './rehearsal.js';
@@ -90,7 +92,7 @@ export async function inboxPage({ session, signal }) {
     const open = views.filter((view) => !isOver(view));
     const found = open.filter(({ name, key, requester, id }) => {
       const row = rows.get(id);
-      const text = [name, key, requester, row?.headline, row?.signed?.request.note].join(' ').toLowerCase();
+      const text = [name, key, requester, row?.headline, row?.signed?.request.note, row?.signed?.request.subject?.sha256].join(' ').toLowerCase();
       return words.every((word) => text.includes(word) || id.startsWith(word));
     });
     const waiting = open.filter(seatOf).length;
@@ -164,7 +166,8 @@ function drawRow(row, me, seat = me) {
   const decision = decisionOf(view, me);
   const mark = { none: 'Not verified yet', verified: 'Verified', failed: 'Failed a check' }[check];
   const signed = check === 'verified' && row.signed;
-  const headline = signed ? row.headline ?? plainHeadline(signed) : view.name;
+  const name = signed ? fileOf(signed.request).name : plainName(view.name);
+  const headline = signed ? row.headline ?? plainHeadline(signed) : name;
   const [principal] = approvedFor(view, me);
   const own = seat !== me ? badge(`For ${seat}`, 'info')
     : principal ? badge(`You approved for ${principal}`, 'ok')
@@ -173,13 +176,12 @@ function drawRow(row, me, seat = me) {
   fill(row.link,
     h('span', { class: `mark ${{ none: 'neutral', verified: 'info', failed: 'bad' }[check]}`, role: 'img', 'aria-label': mark, title: mark },
       icon({ none: 'clock', verified: 'shield', failed: 'bad' }[check])),
-    h('span', { class: 'subject' }, h('strong', {}, safeText(headline)), signed && noteOf(signed),
+    h('span', { class: 'subject' }, h('strong', {}, safeText(headline)), signed && [noteOf(signed), fileLine(fileOf(signed.request))],
       h('span', { class: 'muted small' },
-        signed && signed.request.purpose === 'document' && !headline.includes(view.name) && [safeText(view.name), ' · '],
+        signed && signed.request.purpose === 'document' && !headline.includes(name) && [safeText(name), ' · '],
         'Key ', safeText(view.key), ' · asked by ', safeText(view.requester), ' ', time(view.accepted)),
       signed && signed.job && h('span', { class: 'says muted small' }, 'CI job', jobFacts(signed.job).map(([, value]) => [' · ', value])),
-      refusalsOf(view).filter(({ agent }) => agent !== me).map(({ agent, reason }) =>
-        h('span', { class: 'says refusal small' }, safeText(agent), ' refused: ', h('q', {}, safeText(withoutCodes(reason)))))),
+      refusalsOf(view).filter(({ agent }) => agent !== me).map(({ agent, reason }) => refusalLine(agent, reason))),
     h('span', { class: 'row' }, check === 'failed' ? badge(mark, 'bad') : [own, view.state !== 'collecting' && stateBadge(view)]),
     h('span', { class: 'standing muted small' }, approvals(view), h('span', {}, 'Expires ', time(view.notAfter))));
 }

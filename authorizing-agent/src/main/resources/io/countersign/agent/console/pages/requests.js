@@ -1,8 +1,11 @@
 // Searches and exports all requests that the ring has had. Read-only, and all of it is the coordinator's claim.
 import { HEAD, line, who } from '../core/csv.js';
-import { notFound, overview, pages, queryOf, search } from '../core/history.js';
-import { announce, dateTime, fill, h, safeText } from '../ui/dom.js';
-import { button, card, empty, errorNotice, field, form, notice, pageHead, save, table } from '../ui/parts.js';
+import { notFound, overview, pages, queryOf, search, titleOf } from '../core/history.js';
+import { dateTime, h, safeText } from '../ui/dom.js';
+import { button, card, empty, errorNotice, field, form, notice, pageHead, table } from '../ui/parts.js';
+import { refusalLine } from './context.js';
+import { exportButtons } from './export.js';
+import { fileLine } from './file.js';
 import { polled } from './live.js';
 import { stateBadge } from './progress.js';
 
@@ -39,10 +42,9 @@ export async function requestsPage(visit) {
       (after || next) && h('div', { class: 'row' }, after && h('a', { class: 'button', href: searchAddress(typed) }, 'Newest'),
         next && h('a', { class: 'button', href: searchAddress({ ...typed, after: next }) }, 'Older'))),
   ], () => Boolean(after)).catch((error) => [errorNotice(error), h('div', {}, button('Try again', visit.reload))]);
-  const progress = h('span', { class: 'muted small' });
   return h('div', { class: 'stack' },
-    pageHead('Requests', 'Open requests, then all that have ended, newest first.', progress,
-      button('Export CSV', () => exported(visit, filters, 'csv', progress)), button('Export JSON', () => exported(visit, filters, 'json', progress))),
+    pageHead('Requests', 'Open requests, then all that have ended, newest first.',
+      exportButtons({ noun: 'request', owner: session.ring.name, head: HEAD, line, pages: () => pages(session, filters, signal) }, signal)),
     card(null, searchForm(visit, typed)), results);
 }
 
@@ -50,7 +52,7 @@ export async function requestsPage(visit) {
 async function latest({ session }) {
   /** @type {{requests: RequestView[]}} */
   const { requests } = await overview(session, '/requests');
-  const entry = (/** @type {RequestView} */ view) => ({ ...view, note: '', job: {}, approvals: view.people.approved.map((name) => ({ name, by: [], text: '' })) });
+  const entry = (/** @type {RequestView} */ view) => ({ ...view, note: '', job: {}, refusals: [], approvals: view.people.approved.map((name) => ({ name, by: [], text: '' })) });
   return { requests: requests.map(entry), next: '', partial: true };
 }
 
@@ -59,11 +61,12 @@ const nothing = (filtered) => (filtered
   ? empty('No request matches', h('a', { href: '#/requests' }, 'Show all requests'))
   : empty('No requests', 'A requester makes one with ', h('code', {}, 'countersign sign FILE'), '.'));
 
-/** @param {Pick<Entry, 'id' | 'name' | 'note' | 'job' | 'key' | 'requester' | 'approvals' | 'accepted' | 'ended' | 'state' | 'reason'>[]} entries */
-const listing = (entries) => table('Requests', ['Document', 'Key', 'Asked by', 'Approved by', 'Time', 'State'], entries.map((entry) => {
+/** @param {Omit<Entry, 'purpose' | 'under'>[]} entries */
+const listing = (entries) => table('Requests', ['Request', 'Key', 'Asked by', 'Approved by', 'Time', 'State'], entries.map((entry) => {
   const origin = [entry.job.repository, entry.job.tag ?? entry.job.branch].filter(Boolean).join(' ');
   return [
-    [h('a', { href: `#/timeline/${encodeURIComponent(entry.id)}` }, safeText(entry.name)), entry.note && h('div', { class: 'muted small' }, safeText(entry.note))],
+    [h('a', { href: `#/timeline/${encodeURIComponent(entry.id)}` }, safeText(titleOf(entry))), fileLine(entry.file),
+      entry.note && h('div', { class: 'muted small' }, safeText(entry.note)), ...entry.refusals.map((one) => refusalLine(who(one), one.text))],
     h('span', { class: 'whole' }, safeText(entry.key)),
     [h('span', { class: 'whole' }, safeText(entry.requester)), origin && h('div', { class: 'muted small' }, safeText(origin))],
     safeText(entry.approvals.map(who).join(', ') || '–'), h('span', { class: 'whole' }, dateTime(entry.ended || entry.accepted)), stateBadge(entry),
@@ -84,33 +87,9 @@ function searchForm({ session: { ring }, reload }, typed) {
     if (wanted === location.hash) reload();
     else location.hash = wanted;
   }, h('div', { class: 'filters' },
-    field('Words', h('input', { type: 'search', name: 'text', value: typed.text, maxlength: 256, placeholder: 'File name, note, tag, commit, digest or id' })),
+    field('Words', h('input', { type: 'search', name: 'text', value: typed.text, maxlength: 256, placeholder: 'File, SHA-256, note or id' })),
     field('Key', named('key', ring.keys)), field('Asked by', named('requester', requesters)), field('Approved by', named('approver', ring.agents)),
     field('State', choice('state', Object.entries(STATES))), field('From', day('from')), field('To', day('to'))));
   element.setAttribute('role', 'search');
   return element;
-}
-
-/**
- * Saves every match, and nothing if a page fails.
- * @param {Visit} visit @param {Filters} filters @param {'csv' | 'json'} format @param {HTMLElement} progress
- */
-async function exported({ session, signal }, filters, format, progress) {
-  const csv = format === 'csv';
-  /** @type {BlobPart[]} */
-  const parts = [csv ? HEAD : '{"requests": [\n'];
-  let count = 0;
-  const counted = () => `${count.toLocaleString('en')} ${count === 1 ? 'request' : 'requests'}`;
-  try {
-    for await (const entries of pages(session, filters, signal)) {
-      parts.push(new Blob(entries.map((entry, at) => (csv ? line(entry) : `${count + at ? ',' : ' '}${JSON.stringify(entry)}\n`))));
-      count += entries.length;
-      fill(progress, `${counted()} so far`);
-    }
-  } finally {
-    fill(progress);
-  }
-  save(new File([...parts, csv ? '' : '], "next": ""}\n'], `requests-of-${session.ring.name}.${format}`, { type: 'application/octet-stream' }), signal);
-  fill(progress, `Exported ${counted()}`);
-  announce(`Exported ${counted()}`);
 }

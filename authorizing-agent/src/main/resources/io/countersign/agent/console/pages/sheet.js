@@ -7,6 +7,7 @@ import { hashOf } from '../core/digest.js';
 import { CallFailed, CheckFailed, NotAllowed } from '../core/errors.js';
 import { nameWarnings } from '../core/names.js';
 import { isOwn, serves } from '../core/rights.js';
+import { fileOf } from '../core/subject.js';
 import { hashWords } from '../core/words.js';
 import { dateTime, fill, h, safeText, time, withoutCodes } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
@@ -17,6 +18,7 @@ import { decisionCard } from './decision.js';
 import {
   batchList, decoded, downloadLink, folded, grantTerms, headlineOf, lossWarnings, plainHeadline, preview, review, reviewed, sentence, sizeOf, warningList,
 } from './document.js';
+import { fileCard } from './file.js';
 import { staleNotice } from './live.js';
 import { approvals, isOver, refusalsOf, stateBadge } from './progress.js';
 
@@ -77,6 +79,7 @@ function refusal(id, error) {
 async function sheet({ session, signal, reload }, inbox, opened, others) {
   const { ring } = session;
   const { request, content, batch, grant } = opened;
+  const file = fileOf(request);
   const problem = h('div');
   /** @type {Review | null} */
   const described = content && await review(session, opened, content).catch((error) => {
@@ -85,7 +88,7 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
   });
   const headed = described ?? await review(session, opened, null).catch(() => null);
   const headline = headed ? headlineOf(headed) : plainHeadline(opened);
-  const warnings = [...(described ? [] : lossWarnings(opened)), ...nameWarnings('the document’s name', request.name), ...(described?.warnings ?? [])];
+  const warnings = [...(described ? [] : lossWarnings(opened)), ...nameWarnings('the document’s name', file.name), ...(described?.warnings ?? [])];
   const list = batch && content && batchList(batch, (entry, full) => review(session, opened, content, { entry, full }));
   const body = h('div', { class: 'stack' }, list?.element ?? (grant && grantTerms(grant)) ?? (content
     ? described && reviewed(described, content, () => review(session, opened, content, { full: true }))
@@ -115,9 +118,11 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
   /** A copy of the signed bytes themselves does not show what they stand for. */
   let literal = false;
   const warned = h('div');
+  const named = h('div');
   const decision = decisionCard({ inbox, opened, headline, acting, warnings: () => unsettled, onView });
-  /** @param {import('./copies.js').Match} match */
-  const onMatch = (match) => {
+  /** @param {import('./copies.js').Match} match @param {boolean} [confirmed] */
+  const onMatch = (match, confirmed) => {
+    fill(named, !batch && fileCard(file, confirmed));
     unsettled = warnings.filter((warning) => match !== 'matches' || literal || !ASKS_FOR_COPY.test(warning));
     fill(warned, warningList(unsettled));
     decision.block(obstacle(opened, described, match));
@@ -131,11 +136,11 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
     fill(page, refusal(opened.id, error)).querySelector('h1')?.focus();
   }, signal);
 
-  /** @param {File} file */
-  async function showCopy(file) {
+  /** @param {File} copy */
+  async function showCopy(copy) {
     literal = true;
-    if (content || file.size > LARGEST_PREVIEW) return;
-    const own = new Uint8Array(await file.arrayBuffer());
+    if (content || copy.size > LARGEST_PREVIEW) return;
+    const own = new Uint8Array(await copy.arrayBuffer());
     const text = decoded(own);
     const describe = async () => {
       const found = await review(session, opened, own);
@@ -152,21 +157,23 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
   }
   const csr = content !== null && request.purpose === 'x509';
   const publicKey = ring.key(request.key)?.modulus ?? '';
-  const single = oneCopy({ ...request, content, publicKey }, showCopy);
+  const single = oneCopy(opened.id, { ...request, content, publicKey }, showCopy);
   const copies = !grant && !['admin', 'unlock', 'unwrap'].includes(request.purpose) && copiesCard({
-    compare: batch && list ? batchCopies(batch.map((entry) => ({ ...entry, publicKey })), list.marks) : csr ? csrCopy(judgeCsr, single) : single,
+    compare: batch && list ? batchCopies(opened.id, batch.map((entry) => ({ ...entry, publicKey })), list.marks) : csr ? csrCopy(judgeCsr, single) : single,
     several: Boolean(batch), csr, spoken: request.size < 0 ? request : null, onMatch, signal,
   });
+  // A file in a format, or a list of files, is judged by its copy more than by the signed bytes.
+  const copyFirst = Boolean(file.format || batch);
   const page = h('div', { class: 'stack' }, back(),
     pageHead(safeText(headline), [
-      request.purpose === 'document' && !headline.includes(request.name) && [safeText(request.name), ' · '],
+      request.purpose === 'document' && !headline.includes(file.name) && [safeText(file.name), ' · '],
       'Key ', h('strong', {}, request.key), ' · asked by ', h('strong', {}, request.requester), ` · ${request.notAfter * 1000 > Date.now() ? 'expires' : 'ended'} `, time(request.notAfter)]),
     stale, refusals, warned,
     h('div', { class: 'split sheet' },
-      h('div', { class: 'stack' }, noteCard(opened), jobCard(opened.job), linksCard(opened), comments,
+      h('div', { class: 'stack' }, noteCard(opened), named, copyFirst && copies, jobCard(opened.job), linksCard(opened), comments,
         card(null, h('div', { class: 'row between' }, h('h2', {}, safeText(sentence(described?.title ?? 'The document'))),
           content && downloadLink(request.name, content, signal)), problem, body),
-        copies),
+        !copyFirst && copies),
       h('div', { class: 'stack' }, decision.element,
         h('section', { class: 'card claim stack' }, h('h2', {}, 'The coordinator’s claim'), claims)),
       card('Verified in this page', checks(ring, opened, described), folded('Digest and other signed details', signedFacts(ring, opened)))));
@@ -184,7 +191,8 @@ function obstacle({ content, request, batch }, described, match) {
   if (described?.kind === 'unseen-policy') return 'You cannot approve until the new policy can be shown.';
   if (match === 'incomplete') return 'To approve, first complete your comparison.';
   if (match !== 'matches' && batch?.some(needsCopy)) return 'To approve, first choose your copies of the documents.';
-  if (content) return described ? '' : 'You cannot approve until the document can be shown.';
+  if (content && !described) return 'You cannot approve until the document can be shown.';
+  if (content && !needsCopy({ ...request, content })) return '';
   return match === 'matches' ? '' : `To approve, first choose your copy of the document${request.size < 0 ? ' or enter its digest' : ''}.`;
 }
 
@@ -198,7 +206,7 @@ function signedFacts(ring, { id, request, follows }) {
   const linked = ring.policy.requesters.find((each) => each.name === request.requester)?.person;
   const devices = Object.keys(follows);
   return facts([
-    ['Document', [safeText(request.name), `, ${sizeOf(request.size)}`, request.size >= 1024 && ` (${request.size.toLocaleString('en')} bytes)`]],
+    [fileOf(request).format ? 'Signed bytes' : 'Document', [safeText(request.name), `, ${sizeOf(request.size)}`, request.size >= 1024 && ` (${request.size.toLocaleString('en')} bytes)`]],
     [hashOf(request.alg), h('code', {}, request.digest)],
     ['In words', h('span', { class: 'spoken' }, hashWords(fromHex(request.digest)).join(' '))],
     ['Key', `${request.key} (${request.purpose}), ${request.alg}`],
@@ -216,7 +224,8 @@ function checks(ring, { request, content, follows, job }, described) {
   return h('ul', { class: 'checks plain' },
     line(`The ring’s records are genuine, up to number ${ring.sequence}`),
     line(job ? `The CI system identifies this job as requester ${request.requester}` : `Requester ${request.requester} signed this name, key and digest`),
-    content ? line('The document has that digest') : line('No document came with the request', 'warn'),
+    content ? line('The enclosed bytes have that digest') : line('No document came with the request', 'warn'),
+    fileOf(request).format && line('Only your own copy shows which file the signed bytes were made from', 'info'),
     Object.entries(follows).map(([device, names]) =>
       names.length > 0 && line(`At ${device}, yours follows the approval of ${names.map((name) => member(ring, name)).join(', then ')}`)),
     described && !['text', 'binary', 'batch', 'grant'].includes(described.kind) && line('The console’s server describes its content', 'info'));

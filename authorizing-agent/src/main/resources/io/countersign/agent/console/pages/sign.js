@@ -1,6 +1,7 @@
 // The form with which a person asks for a file's signature, and the list of their requests.
 import { LONGEST_REMARK, normalizeRemark } from '../core/request.js';
 import { formatsFor, listOwn, ownRights, submit } from '../core/requesting.js';
+import { plainName } from '../core/subject.js';
 import { fill, h, safeText, time } from '../ui/dom.js';
 import { card, copyable, errorNotice, field, form, pageHead, table } from '../ui/parts.js';
 import { polled } from './live.js';
@@ -77,7 +78,7 @@ function requestForm({ session, signal }, rights, several) {
 /** @param {import('../core/request.js').RequestView[]} views */
 function requestTable(views) {
   return views.length > 0 && card('Your requests', table('Your requests', ['File', 'Key', 'State', 'Asked'], views.map((view) => [
-    h('a', { href: `#/signature/${view.requester}/${view.id}` }, safeText(view.name.replace(/(\(OpenPGP signature), [^()]*\)$/, '$1)'))),
+    h('a', { href: `#/signature/${view.requester}/${view.id}` }, safeText(plainName(view.name))),
     safeText(view.key), stateBadge(view), time(view.accepted),
   ])));
 }

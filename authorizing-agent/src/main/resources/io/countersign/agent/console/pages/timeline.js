@@ -1,13 +1,16 @@
 // One request of any requester: its timeline and, once it has ended, its sheet and its evidence. Read-only.
+import { fromBase64 } from '../core/bytes.js';
 import { who } from '../core/csv.js';
 import { hashOf } from '../core/digest.js';
 import { CheckFailed } from '../core/errors.js';
-import { notFound, overview, verified } from '../core/history.js';
+import { notFound, overview, titleOf, verified } from '../core/history.js';
+import { FILE_PURPOSES, fileOf, plainName } from '../core/subject.js';
 import { dateTime, duration, fill, h, safeText, time, withoutCodes } from '../ui/dom.js';
 import { button, card, empty, errorNotice, facts, notice, pageHead, save } from '../ui/parts.js';
 import { jobCard, linksCard, noteCard, says } from './context.js';
 import { sentence, sizeOf } from './document.js';
 import { signersTable } from './evidence.js';
+import { fileCard } from './file.js';
 import { live } from './live.js';
 import { approvals, isOver, stateBadge } from './progress.js';
 import { backToRequests } from './requests.js';
@@ -58,7 +61,7 @@ export async function timelinePage(visit) {
 function livePage(visit, id, wasOpen) {
   return live(visit, `/requests/${id}`, (/** @type {Course} */ { view, timeline }) => [
     backToRequests(),
-    pageHead(safeText(view.name), [stateBadge(view), ' As the coordinator reports it.'], isOver(view)
+    pageHead(safeText(plainName(view.name)), [stateBadge(view), ' As the coordinator reports it.'], isOver(view)
       ? wasOpen && button('Show its sheet and evidence', visit.reload)
       : !visit.session.viewer && h('a', { class: 'button', href: `#/request/${id}` }, 'Open the sheet')),
     culpritNotices(view.culprits),
@@ -66,7 +69,7 @@ function livePage(visit, id, wasOpen) {
       card('Timeline', h('ol', { class: 'timeline' }, timeline.map((step) => stepItem(step, view.accepted)),
         !isOver(view) && view.missing && h('li', { class: 'neutral' }, h('strong', {}, 'Now'), h('div', { class: 'muted' }, safeText(sentence(withoutCodes(view.missing))))))),
       card('Request', facts([
-        ['Key', safeText(view.key)], ['Asked by', safeText(view.requester)], ['Size', sizeOf(view.size)], ['Approvals', approvals(view)],
+        ['Key', safeText(view.key)], ['Asked by', safeText(view.requester)], ['Signed bytes', sizeOf(view.size)], ['Approvals', approvals(view)],
         view.ended ? ['Took', elapsed(view.ended - view.accepted)] : ['Expires', time(view.notAfter)],
         view.reason && ['Reason', safeText(withoutCodes(view.reason))],
         ['Digest', h('code', {}, safeText(view.digest))], ['Id', h('code', {}, safeText(view.id))],
@@ -85,20 +88,22 @@ async function endedPage(visit, id, ended, culprits) {
     return h('div', { class: 'stack' }, backToRequests(), pageHead('This request failed a check'),
       notice('bad', 'No record of the ring accepts what the coordinator sent: tell your administrator', safeText(sentence(error.message))));
   }
+  const file = signed ? fileOf(signed.request) : entry.file;
+  const title = file && FILE_PURPOSES.includes(entry.purpose) ? file.name : titleOf(entry);
+  const reported = signed && title !== file?.name && [' · The coordinator’s title for ', safeText(entry.name)];
   return h('div', { class: 'stack' }, backToRequests(),
-    pageHead(safeText(entry.name), [stateBadge(entry), ` ${dateTime(entry.ended)}`]), culpritNotices(culprits),
+    pageHead(safeText(title), [stateBadge(entry), ` ${dateTime(entry.ended)}`, reported]), culpritNotices(culprits),
     !signed && notice('warn', 'Only the coordinator’s summary is left here',
       'The request is in an archive that was taken from the coordinator’s journal directory. Its operator can put that back.'),
     h('div', { class: 'split' },
-      h('div', { class: 'stack' },
+      h('div', { class: 'stack' }, fileCard(file), signed && entry.state === 'signed' && evidenceCard(visit, id, fileOf(signed.request).name),
         card('Request', facts([
-          ['Key', safeText(`${entry.key} (${entry.purpose}), ${entry.algorithm}`)], ['Asked by', safeText(entry.requester)], ['Size', sizeOf(entry.size)],
+          ['Key', safeText(`${entry.key} (${entry.purpose}), ${entry.algorithm}`)], ['Asked by', safeText(entry.requester)], ['Signed bytes', sizeOf(entry.size)],
           [safeText(hashOf(entry.algorithm)), h('code', {}, safeText(entry.digest))], ['Id', h('code', {}, id)],
           entry.under && ['Made under', h('a', { href: `#/timeline/${encodeURIComponent(entry.under)}` }, 'A batch or grant')],
           !signed && entry.note && ['Note', safeText(entry.note)],
         ]), signed && h('p', { class: 'muted small' }, `This page has verified the requester’s signature, under record ${signed.record} of the ring.`)),
-        signed && noteCard(signed), jobCard(signed ? signed.job : entry.job), signed && linksCard(signed),
-        signed && entry.state === 'signed' && evidenceCard(visit, id)),
+        signed && noteCard(signed), jobCard(signed ? signed.job : entry.job), signed && linksCard(signed)),
       h('section', { class: 'card claim stack' }, h('h2', {}, 'The coordinator’s claim'), decisions(entry),
         timeline.length > 0 && h('ol', { class: 'timeline' }, timeline.map((step) => stepItem(step, entry.accepted))))));
 }
@@ -113,20 +118,27 @@ function decisions(entry) {
   ]);
 }
 
-/** Fetches the evidence, and has the console's server check it. @param {Visit} visit @param {string} id */
-function evidenceCard({ session, signal }, id) {
+/** Fetches the evidence, and has the console's server check it. @param {Visit} visit @param {string} id @param {string} name the file's */
+function evidenceCard({ session, signal }, id, name) {
+  /** @param {string} label @param {BlobPart} content @param {string} as */
+  const download = (label, content, as) => button(label, () => save(new File([content], as, { type: 'application/octet-stream' }), signal));
   const body = h('div', { class: 'stack', 'aria-live': 'polite' }, h('p', { class: 'muted' }, 'Checking…'));
   async function load() {
     const { evidence } = await overview(session, `/history/${id}/evidence`);
     /** @type {import('./evidence.js').Report | Error} */
-    const report = await session.post('/api/evidence', { evidence }).catch((error) => error);
+    const report = await session.post('/api/evidence', { evidence, withSignature: true }).catch((error) => error);
+    const signature = !(report instanceof Error) && report.good && report.evidence.request === id && report.signature;
     return [
+      h('div', { class: 'row' },
+        signature && download(signature.whole ? 'Download the signature' : 'Download the raw signature', fromBase64(signature.content), name + signature.extension),
+        download('Download the evidence', evidence, `${id}.evidence`)),
+      signature && !signature.whole && h('p', { class: 'muted small' },
+        'The raw signature is of the signed bytes alone. The requester gets the finished file by repeating their command, or on their request’s page.'),
       verdict(report, id),
-      h('div', {}, button('Download the evidence', () => save(new File([evidence], `${id}.evidence`, { type: 'application/octet-stream' }), signal))),
     ];
   }
   load().catch(errorNotice).then((shown) => fill(body, shown));
-  return card('Evidence', body);
+  return card('Signature and evidence', body);
 }
 
 /** @param {import('./evidence.js').Report | Error} report @param {string} id */

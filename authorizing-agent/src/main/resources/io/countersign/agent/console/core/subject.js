@@ -1,0 +1,31 @@
+// The file that a request names, as NamedFile.java reads it. All of it is the requester's claim until copy.js confirms it.
+
+/** @import {Document} from './request.js' */
+/**
+ * @typedef {{name: string, size: number, sha256: string, format: string, parameters: Record<string, string>}} Subject
+ *   what a request without a signed subject does not tell is empty, or -1
+ */
+
+export const FILE_PURPOSES = ['document', 'cms', 'jws'];
+
+const TERMS = ', (?<time>\\d{4}-[-0-9T:]{14}Z), key (?<fingerprint>[0-9A-F]{40})';
+/** What each format adds to a file's name. The name of a batch ends with that of its first entry, and dots. */
+const SUFFIXES = Object.entries({
+  openpgp: `OpenPGP signature${TERMS}`, 'openpgp-clear': `OpenPGP cleartext signature${TERMS}`, rpm: `RPM signature${TERMS}`,
+  sshsig: 'SSH signature', sigstore: 'sigstore bundle', minisign: 'minisign', dsse: 'DSSE', authenticode: 'Authenticode: (?<description>.+)',
+}).map(([format, words]) => ({ format, pattern: new RegExp(` \\(${words}\\)(?=(, \\.{3})?$)`) }));
+
+/** @param {string} name a request's */
+export function parseName(name) {
+  for (const { format, pattern } of SUFFIXES) {
+    const found = pattern.exec(name);
+    if (found?.index) return { name: name.replace(pattern, ''), format, parameters: { ...found.groups } };
+  }
+  return { name, format: '', parameters: {} };
+}
+
+/** @param {string} name a request's */
+export const plainName = (name) => parseName(name).name;
+
+/** @param {Pick<Document, 'name' | 'subject'>} document @returns {Subject} */
+export const fileOf = ({ name, subject }) => subject ?? { ...parseName(name), size: -1, sha256: '' };
