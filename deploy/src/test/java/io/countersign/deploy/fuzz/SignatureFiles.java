@@ -28,6 +28,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,17 @@ final class SignatureFiles {
       Scene.utf8(
           "Manifest-Version: 1.0\r\nMain-Class: a.B\r\n\r\nName: a.txt\r\nSealed: true\r\n\r\n");
 
+  private static final Map<String, String> SAMPLES =
+      Map.of(
+          "rpm",
+          "/rpm/widget.rpm",
+          "authenticode",
+          "/io/countersign/client/internal/formats/boot.efi",
+          "dsse",
+          "/sigstore/statement.json",
+          "cosign",
+          "/sigstore/image.json");
+
   private SignatureFiles() {}
 
   static Map<String, Entry> parts() throws Exception {
@@ -64,7 +76,7 @@ final class SignatureFiles {
         continue;
       }
       boolean isJar = format.name().equals("jar");
-      Path input = isJar ? jar : document;
+      Path input = isJar ? jar : sample(format.name(), folder).orElse(document);
       List<X509Certificate> chain =
           format.parameters().contains(FormatOptions.CERTIFICATE)
               ? List.of(certificate)
@@ -73,13 +85,11 @@ final class SignatureFiles {
       Prepared one = format.prepare(input, options);
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       format.attach(input, options, one, SampleKey.sign(one.toBeSigned()), out);
-      boolean attached = isJar || format.name().equals("openpgp-clear");
+      boolean attached = format.embeds() || format.name().equals("openpgp-clear");
       parts.put(
           format.name(),
           verifying(
-              format.name(),
-              attached ? Optional.empty() : Optional.of(document),
-              out.toByteArray()));
+              format.name(), attached ? Optional.empty() : Optional.of(input), out.toByteArray()));
       prepared.add(one);
       if (isJar) {
         parts.put(
@@ -121,6 +131,16 @@ final class SignatureFiles {
                 Scene.utf8("RSA-SHA256(a)= " + Octets.of(plain).hex()))
             .refusing(AdminException.class, IOException.class));
     return parts;
+  }
+
+  /** Returns an input for a format that does not sign just any file. */
+  private static Optional<Path> sample(String format, Path folder) throws IOException {
+    if (!SAMPLES.containsKey(format)) {
+      return Optional.empty();
+    }
+    try (InputStream in = SignatureFiles.class.getResourceAsStream(SAMPLES.get(format))) {
+      return Optional.of(Files.write(folder.resolve(format), in.readAllBytes()));
+    }
   }
 
   private static Part verifying(String format, Optional<Path> document, byte[] good) {
