@@ -6,6 +6,7 @@ steps=(
   ring
   search
   rpm
+  windows
 )
 people=$work/people
 approvers='pia ravi'
