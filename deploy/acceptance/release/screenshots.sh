@@ -36,7 +36,7 @@ link=$(cs member account invite uma --device all --yes | grep -o 'https://[^ ]*/
 phrase=$(node "$web/screenshots.js" enrol "$link")
 cs member account consent uma --propose --yes <<<"$phrase"
 cs member add-requester web --local --into web --key ca --person uma --yes
-node "$web/mock-issuer.js" 4b825dc642cb6eb9a060e54bf8d69288fbee4904 v2.4.0 >issuer.url 3>&- &
+node "$web/mock-issuer.js" 4b825dc642cb6eb9a060e54bf8d69288fbee4904 v1.0 >issuer.url 3>&- &
 issuer=$!
 undo() { kill "$issuer"; }
 until_true 30 test -s issuer.url
@@ -49,11 +49,10 @@ say "three requests wait for her"
 expect 4 cs key settings main --veto --note 'One refusal should stop a release' --yes --wait 0
 csr shop
 expect 4 cs ca issue shop.csr --profile server --note 'For the new shop' -o shop.pem --wait 0
-for file in app-2.4.0-{amd64,arm64}.deb; do echo "$file" >"$file"; done
-sha256sum app-*.deb >SHA256SUMS
+cp "$root/deploy/client/src/test/resources/rpm/widget.rpm" .
 id=$(ACTIONS_ID_TOKEN_REQUEST_URL="$(cat issuer.url)/token?v=1" ACTIONS_ID_TOKEN_REQUEST_TOKEN=mock \
-  expect 4 cs sign SHA256SUMS --connection ring.connection --note 'Release 2.4.0' --wait 0)
-cs approve "$id" --card bo.card --connection ring.connection --comment 'Matches my own build' --yes
+  expect 4 cs sign widget.rpm --as rpm --connection ring.connection --note 'Release 1.0' --wait 0)
+cs approve "$id" --document widget.rpm --card bo.card --connection ring.connection --comment 'Matches my own build' --yes
 node "$web/screenshots.js" take
 
 for name in console-{inbox,sheet,ring,certificates} service-operators; do

@@ -24,23 +24,25 @@ async function take(uma) {
 
   Object.assign(uma, JSON.parse(readFileSync(ACCOUNT)));
   await signIn(uma, uma.url);
-  await openRequest(uma, 'SHA256SUMS', async () => {
+  await openRequest(uma, 'widget.rpm', async () => {
     await page.getByRole('img', { name: 'Verified', exact: true }).nth(2).waitFor();
-    await save('inbox', 1280, 680);
+    await save('inbox', 1280, 520);
   });
   await page.getByText('Matches my own build').waitFor();
-  await save('sheet', 1280, 806);
+  await page.locator('[type=file]').setInputFiles('widget.rpm');
+  await page.getByText('Confirmed by your copy').waitFor();
+  await save('sheet', 1280, 900);
 
   await open('Certificates');
   await page.getByRole('row', { name: 'www.example.com' }).waitFor();
-  await save('certificates', 1600, 900);
+  await save('certificates', 1600, 960);
 
   await page.emulateMedia({ colorScheme: 'dark' });
   await open('Ring');
   await page.getByRole('heading', { name: 'Devices by site' }).waitFor();
   // This notice stays until the coordinator has fetched the issuer's keys.
   await page.getByText('requester pipeline').waitFor({ state: 'hidden' });
-  await save('ring', 1280, 792);
+  await save('ring', 1280, 844);
 }
 
 const [action, link] = process.argv.slice(2);

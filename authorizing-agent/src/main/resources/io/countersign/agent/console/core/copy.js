@@ -11,7 +11,7 @@ import { LARGEST_SIGNATURE_FILE, SIGNATURE_FILE_START } from './jar.js';
 import { readJson } from './json.js';
 import { trailerIn } from './openpgp.js';
 import { hasControls } from './request.js';
-import { isRpm } from './rpm.js';
+import { readRpm } from './rpm.js';
 import { FILE_PURPOSES, parseName } from './subject.js';
 import { isZip } from './zip.js';
 
@@ -74,10 +74,16 @@ function sshStrings(bytes, count) {
   return { strings, rest: bytes.subarray(at) };
 }
 
-/** rpmsign asks for an OpenPGP signature of a package's header. @type {typeof compareAs} */
+/** rpmsign asks for an OpenPGP signature of a package's header, and may ask again with the payload. @type {typeof compareAs} */
 async function asFileOrHeader(file, wanted, terms, watch) {
   const found = await compareAs(file, wanted, terms, watch);
-  return found.verdict === 'differs' && terms.format === 'openpgp' && await isRpm(file) ? compareAs(file, wanted, { ...terms, format: 'rpm' }, watch) : found;
+  const rpm = found.verdict === 'differs' && terms.format === 'openpgp' && await ifWellFormed(() => readRpm(file, watch));
+  if (!rpm) return found;
+  for (const part of [rpm.header, new Blob([rpm.header, rpm.payload])]) {
+    const inner = await compareAs(part, wanted, terms, watch);
+    if (inner.verdict === 'matches') return judged(true, 'rpm', { ...rpm.facts, ...inner.parameters });
+  }
+  return found;
 }
 
 /** The terms are in the signed bytes, or in the name if those are a hash or were not sent. @type {Format} */
@@ -223,5 +229,6 @@ export function isNamedAfter({ name, subject }, file) {
 /** Returns true for a request or an entry that is approved only with a matching copy. @param {import('./request.js').BatchEntry} entry */
 export function needsCopy({ content, size, subject }) {
   if (!content && (size < 0 || size > LARGEST_ENCLOSED)) return true;
-  return subject !== undefined && subject.size > LARGEST_ENCLOSED && !['cms', 'jar', 'sshsig'].includes(subject.format) && subject.parameters.part !== 'comment';
+  return subject !== undefined && subject.size > LARGEST_ENCLOSED && !['cms', 'jar', 'sshsig'].includes(subject.format) &&
+    !(subject.format === 'minisign' && subject.parameters.part);
 }

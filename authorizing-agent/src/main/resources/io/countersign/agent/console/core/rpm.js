@@ -10,9 +10,6 @@ const [NAME, VERSION, RELEASE, EPOCH, ARCH, SOURCE_RPM, SOURCE_PACKAGE, PAYLOAD_
 const HEADER_DIGESTS = { 'SHA-1': 269, 'SHA-256': 273 };
 const [INT32, STRING, STRINGS] = [4, 6, 8];
 
-/** @param {Blob} file */
-export const isRpm = async (file) => hex(await bytesOf(file.slice(0, 4))) === LEAD_MAGIC;
-
 /** @param {Blob} file @param {number} start */
 async function headerAt(file, start) {
   const head = await fieldsOf(partOf(file, start, ROW_BYTES), true);
@@ -39,7 +36,7 @@ async function headerAt(file, start) {
 
 /** Returns the header and what it says, once it is known to stand for the payload. @param {Blob} file @param {import('./digest.js').Watch} watch */
 export async function readRpm(file, watch) {
-  requireIntact(await isRpm(file), 'it is no RPM package');
+  requireIntact(hex(await bytesOf(file.slice(0, 4))) === LEAD_MAGIC, 'it is no RPM package');
   const signatures = await headerAt(file, LEAD_BYTES);
   const { bytes, rows, value, end } = await headerAt(file, signatures.end + (-signatures.end & 7));
   for (const [hash, tag] of Object.entries(HEADER_DIGESTS)) {
@@ -50,6 +47,7 @@ export async function readRpm(file, watch) {
   requireIntact(payload, 'its header has no digest of its payload');
   requireIntact(payload === await hashFile(file.slice(end), 'SHA-256', watch), 'its payload does not match the digest in its header');
   const epoch = value(EPOCH, INT32);
+  const version = `${epoch && `${epoch}:`}${value(VERSION)}-${value(RELEASE)}`;
   const architecture = rows.has(SOURCE_PACKAGE) && !rows.has(SOURCE_RPM) ? 'src' : value(ARCH);
-  return { header: new Blob([bytes]), facts: { package: value(NAME), version: `${epoch && `${epoch}:`}${value(VERSION)}-${value(RELEASE)}`, architecture } };
+  return { header: new Blob([bytes]), payload: file.slice(end), facts: { package: value(NAME), version, architecture } };
 }

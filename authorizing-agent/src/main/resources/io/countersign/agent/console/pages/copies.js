@@ -123,7 +123,7 @@ export function oneCopy(id, wanted, found) {
     const comment = format === 'minisign' && trustedComment(wanted.content);
     const also = Object.entries(comment ? { 'trusted comment': comment } : confirmed ? {} : parameters);
     const message = h('div', { class: 'stack' }, notice('ok', `This is the ${noun}`, name, ` ${COVERED[format]}`),
-      wanted.subject && !confirmed && notice('warn', 'Your copy does not confirm the stated size and SHA-256', 'The requester’s file may differ in what is not signed.'),
+      wanted.subject && !confirmed && notice('warn', 'Your copy does not confirm the stated size and SHA-256', 'The requester’s file may be only a part of yours, or differ in what is not signed.'),
       also.length > 0 && facts(also.map(([label, value]) => [sentence(label), safeText(value)])));
     return { match: 'matches', confirmed, message };
   };
