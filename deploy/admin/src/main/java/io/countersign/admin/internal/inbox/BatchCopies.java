@@ -6,10 +6,12 @@ import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.deploy.review.internal.CopyComparison.Verdict;
+import io.countersign.deploy.review.internal.FileClaim;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
@@ -17,71 +19,105 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The comparison of the entries of a batch with the files of the same names below a directory. */
 final class BatchCopies {
   private static final int MOST_FILES = 100_000;
 
-  /** What a signature format adds to a file's name. */
-  private static final Pattern SUFFIX =
-      Pattern.compile(
-          " \\((OpenPGP (cleartext )?signature, [^()]*|SSH signature|sigstore bundle|minisign)\\)$");
+  private static final int MOST_NAMED = 20;
+
+  /** Their signed bytes may be in the list, but do not show what the package holds. */
+  private static final Set<String> PACKAGES = Set.of("rpm", "authenticode");
+
+  private record Compared(Path copy, CopyComparison result) {}
 
   private BatchCopies() {}
 
   /**
-   * Returns the slots whose documents match a file. Only an entry whose content is in the list, and
-   * so on the sheet, may have no file.
+   * Returns the matches by slot. Only an entry whose content is on the sheet may have no file.
    *
-   * @throws AdminException if a file is missing or differs
+   * @throws AdminException that names the files which are missing or differ
    */
-  static Set<Integer> confirm(Mandate batch, PublicKey key, Path directory) throws IOException {
+  static Map<Integer, CopyComparison> confirm(Mandate batch, PublicKey key, Path directory)
+      throws IOException {
     Map<String, Set<Path>> files = files(directory);
     List<Batch.Entry> entries = ((Batch) batch.terms()).entries();
-    Set<Integer> confirmed = new HashSet<>();
+    Map<Integer, CopyComparison> confirmed = new HashMap<>();
+    List<String> wrong = new ArrayList<>();
+    List<String> unknown = new ArrayList<>();
     for (int slot = 0; slot < entries.size(); slot++) {
       SigningRequest entry = batch.entries().get(slot);
       Optional<Octets> content = entries.get(slot).enclosed();
-      Set<Path> copies = new LinkedHashSet<>(files.getOrDefault(entry.name(), Set.of()));
-      copies.addAll(files.getOrDefault(SUFFIX.matcher(entry.name()).replaceFirst(""), Set.of()));
-      Map<Verdict, Path> found = new EnumMap<>(Verdict.class);
-      for (Path copy : copies) {
-        if (!found.containsKey(Verdict.MATCHES)) {
-          found.putIfAbsent(CopyComparison.of(entry, key, content, copy).verdict(), copy);
-        }
-      }
-      Path other = found.get(Verdict.DIFFERS);
-      if (found.containsKey(Verdict.MATCHES)) {
-        confirmed.add(slot);
+      Map<Verdict, Compared> found = compare(entry, key, content, files);
+      Compared same = found.get(Verdict.MATCHES);
+      Compared other = found.get(Verdict.DIFFERS);
+      Compared unclear = found.get(Verdict.UNKNOWN);
+      boolean needed = content.isEmpty() || isPackage(entry) || FileClaim.needsCopy(entry);
+      if (same != null) {
+        confirmed.put(slot, same.result());
       } else if (other != null) {
-        throw new AdminException(
-            Reason.INTEGRITY,
-            "%s is not the document of %s: nothing is signed"
-                .formatted(SafeText.line(other.toString()), label(slot, entry)));
-      } else if (content.isEmpty() && copies.isEmpty()) {
-        throw new AdminException(
-            Reason.INTEGRITY,
-            "the batch has %s, and %s has no such file: nothing is signed"
-                .formatted(label(slot, entry), directory));
-      } else if (content.isEmpty()) {
-        throw new AdminException(
-            Reason.LOCAL,
-            "your copy cannot be compared with %s: ask the requester to send it as a request of its own"
-                .formatted(label(slot, entry)));
+        wrong.add(
+            "%s is not the document of %s%s"
+                .formatted(
+                    SafeText.line(other.copy().toString()),
+                    label(slot, entry),
+                    other.result().because()));
+      } else if (needed && unclear != null) {
+        unknown.add("%s (%s)".formatted(label(slot, entry), unclear.result().detail()));
+      } else if (needed) {
+        wrong.add(
+            "the batch has %s, and %s has no such file".formatted(label(slot, entry), directory));
       }
     }
+    if (!wrong.isEmpty()) {
+      throw new AdminException(Reason.INTEGRITY, some(wrong) + ": nothing is signed");
+    }
+    if (!unknown.isEmpty()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "your copy cannot be compared with %s: ask the requester to send it as a request of its own"
+              .formatted(some(unknown)));
+    }
     return confirmed;
+  }
+
+  /** Compares the files of an entry's name, until one matches without a warning. */
+  private static Map<Verdict, Compared> compare(
+      SigningRequest entry, PublicKey key, Optional<Octets> content, Map<String, Set<Path>> files)
+      throws IOException {
+    Set<Path> copies = new LinkedHashSet<>(files.getOrDefault(NamedFile.nameOf(entry), Set.of()));
+    if (entry.subject() == null) {
+      copies.addAll(files.getOrDefault(entry.name(), Set.of()));
+    }
+    Map<Verdict, Compared> found = new EnumMap<>(Verdict.class);
+    for (Path copy : copies) {
+      CopyComparison result = CopyComparison.of(entry, key, content, copy);
+      found.put(result.verdict(), new Compared(copy, result));
+      if (result.verdict() == Verdict.MATCHES && result.warnings().isEmpty()) {
+        break;
+      }
+    }
+    return found;
+  }
+
+  private static boolean isPackage(SigningRequest entry) {
+    return NamedFile.of(entry).map(NamedFile::format).filter(PACKAGES::contains).isPresent();
+  }
+
+  private static String some(List<String> problems) {
+    int more = problems.size() - MOST_NAMED;
+    return String.join(";\n", problems.stream().limit(MOST_NAMED).toList())
+        + (more > 0 ? ";\nand " + more + " more" : "");
   }
 
   /**
@@ -91,8 +127,9 @@ final class BatchCopies {
     List<Batch.Entry> entries = ((Batch) batch.terms()).entries();
     for (int slot = 0; slot < entries.size(); slot++) {
       SigningRequest entry = batch.entries().get(slot);
-      if (entries.get(slot).enclosed().isEmpty()
-          && (entry.size() == SigningRequest.SIZE_UNKNOWN || entry.size() > Wire.MAX_CONTENT)) {
+      boolean large =
+          entry.size() == SigningRequest.SIZE_UNKNOWN || entry.size() > Wire.MAX_CONTENT;
+      if ((large && entries.get(slot).enclosed().isEmpty()) || FileClaim.needsCopy(entry)) {
         throw new AdminException(
             Reason.LOCAL,
             "only the digest of %s was sent: name the directory of your copies with --document DIR"
@@ -102,7 +139,7 @@ final class BatchCopies {
   }
 
   private static String label(int slot, SigningRequest entry) {
-    return "entry " + (slot + 1) + ", " + SafeText.line(entry.name());
+    return "entry " + (slot + 1) + ", " + SafeText.line(NamedFile.nameOf(entry));
   }
 
   /** Lists the files by name. The requester chose the entries' names, so none is used as a path. */

@@ -7,6 +7,7 @@ import io.countersign.admin.internal.file.InputFile;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.deploy.review.internal.CrlReview;
+import io.countersign.deploy.review.internal.FileClaim;
 import io.countersign.deploy.review.internal.MandateReview;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
@@ -16,13 +17,14 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * The verification and review of one request's document: the enclosed one, or the approver's own
@@ -62,16 +64,17 @@ public final class DocumentCheck {
     if (isGiven()) {
       return ownCopy(person, asked);
     }
-    if (!asked.enclosesDocument()) {
+    SigningRequest request = asked.signed().request();
+    if (!asked.enclosesDocument() || FileClaim.needsCopy(request)) {
       throw new AdminException(
           Reason.LOCAL,
-          "only the document's digest was sent: name your own copy with --document FILE"
-              + (SpokenDigest.suits(asked.signed().request())
-                  ? ", or ask the requester for the digest and give it with --digest HEX"
-                  : ""));
+          "only the document's digest was sent: "
+              + (SpokenDigest.suits(request)
+                  ? SpokenDigest.ADVICE
+                  : "name your own copy with --document FILE"));
     }
     Octets content = person.content(asked);
-    if (document.isEmpty() && RequestKind.of(asked.signed().request()) == RequestKind.BATCH) {
+    if (document.isEmpty() && RequestKind.of(request) == RequestKind.BATCH) {
       BatchCopies.requireNoneNeeded(mandate(asked, content));
     }
     return Optional.of(content);
@@ -97,33 +100,54 @@ public final class DocumentCheck {
   private Optional<Octets> compare(Approver person, Approver.VerifiedRequest verified, Path file)
       throws IOException, InterruptedException {
     SigningRequest asked = verified.signed().request();
-    Document own =
-        new DocumentSource(file.toString()).read(List.of(asked.algorithm().hashAlgorithm()));
-    if (asked.matches(own.size(), own.digest(asked.algorithm()))) {
-      return own.content();
+    Optional<Octets> content = Optional.empty();
+    if (Files.size(file) <= Wire.MAX_CONTENT) {
+      Document own =
+          new DocumentSource(file.toString()).read(List.of(asked.algorithm().hashAlgorithm()));
+      content =
+          own.content().filter(bytes -> asked.matches(own.size(), own.digest(asked.algorithm())));
     }
-    if (RequestKind.of(asked) == RequestKind.BATCH) {
+    if (content.isEmpty() && RequestKind.of(asked) == RequestKind.BATCH) {
       throw new AdminException(
           Reason.LOCAL, "the request is a batch: give --document the directory of your copies");
     }
-    Optional<Octets> content =
-        verified.enclosesDocument() ? Optional.of(person.content(verified)) : Optional.empty();
+    if (content.isEmpty() && verified.enclosesDocument()) {
+      content = Optional.of(person.content(verified));
+    }
     CopyComparison found = CopyComparison.of(asked, keyOf(person, asked), content, file);
     if (found.verdict() == CopyComparison.Verdict.DIFFERS) {
       throw new AdminException(
-          Reason.INTEGRITY, document + " " + found.detail() + " of the request: nothing is signed");
+          Reason.INTEGRITY,
+          document
+              + " "
+              + found.detail()
+              + " of the request"
+              + found.because()
+              + ": nothing is signed");
     }
     if (found.verdict() == CopyComparison.Verdict.UNKNOWN) {
       throw new AdminException(
           Reason.LOCAL,
-          "%s cannot be compared with the request: %s. To decide without it, %s"
-              .formatted(
-                  document,
-                  found.detail(),
-                  content.isPresent() ? "leave out --document" : "give --digest HEX instead"));
+          "%s cannot be compared with the request: %s. %s"
+              .formatted(document, found.detail(), otherWay(verified)));
     }
     match = Optional.of(found);
     return content;
+  }
+
+  private static String otherWay(Approver.VerifiedRequest asked) {
+    SigningRequest request = asked.signed().request();
+    if (SpokenDigest.suits(request)) {
+      return "To decide without it, give --digest HEX instead";
+    }
+    return asked.enclosesDocument() && !FileClaim.needsCopy(request)
+        ? "To decide without it, leave out --document"
+        : "It needs a copy: ask the requester which file and which release of Countersign they used";
+  }
+
+  /** Returns the result of the comparison, once the own copy has matched. */
+  public Optional<CopyComparison> match() {
+    return match;
   }
 
   private static PublicKey keyOf(Approver person, SigningRequest asked) {
@@ -159,13 +183,13 @@ public final class DocumentCheck {
     }
     if (content.isPresent() && Mandate.isMandate(request)) {
       Mandate mandate = mandate(asked, content.get());
-      Set<Integer> confirmed =
+      Map<Integer, CopyComparison> confirmed =
           copies
               ? BatchCopies.confirm(mandate, keyOf(person, request), Path.of(document))
-              : Set.of();
+              : Map.of();
       return MandateReview.of(person.ring(), mandate, confirmed, full);
     }
-    if (match.isPresent()) {
+    if (match.isPresent() && RequestKind.of(request) != RequestKind.CRL) {
       return match
           .get()
           .addTo(
@@ -183,7 +207,10 @@ public final class DocumentCheck {
                 Review.unseen(
                     isGiven()
                         ? "too large to show; your copy has the request's digest"
-                        : "not seen: check your own copy with --document FILE"));
+                        : "not seen: "
+                            + (SpokenDigest.suits(request)
+                                ? SpokenDigest.ADVICE
+                                : "check your own copy with --document FILE")));
   }
 
   private static Mandate mandate(Approver.VerifiedRequest asked, Octets content) {

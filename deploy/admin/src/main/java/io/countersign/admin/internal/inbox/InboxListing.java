@@ -7,12 +7,14 @@ import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.request.GrantUses;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.ApprovalProgress;
+import io.countersign.deploy.review.internal.FileClaim;
 import io.countersign.deploy.review.internal.Headline;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.subject.NamedFile;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,11 +44,13 @@ public record InboxListing(
    *
    * @param others the delegations and roles under which the approver could decide on it
    * @param headline present if the request is verified
+   * @param file as its requester states it, if the signed bytes are made from one
    * @param remarks lines on its origin, refusals and uses
    */
   public record Entry(
       RequestSummary summary,
       Optional<Headline> headline,
+      Optional<NamedFile> file,
       List<String> remarks,
       List<DelegationView> others) {
     public boolean verified() {
@@ -56,6 +60,7 @@ public record InboxListing(
     private ObjectNode json() {
       ObjectNode json = Sheet.json(summary);
       headline.ifPresent(one -> json.putPOJO("headline", one));
+      file.ifPresent(one -> json.putPOJO("file", one));
       return json.put("verified", verified())
           .putPOJO("for", others.stream().map(DelegationView::principal).distinct().toList());
     }
@@ -79,7 +84,7 @@ public record InboxListing(
         continue;
       }
       if (view.over() || verified == MOST_VERIFIED) {
-        entries.add(new Entry(summary, Optional.empty(), List.of(), others));
+        entries.add(new Entry(summary, Optional.empty(), Optional.empty(), List.of(), others));
         continue;
       }
       verified++;
@@ -92,6 +97,7 @@ public record InboxListing(
             entries.add(
                 new Entry(
                     RequestSummary.of(asked.shown().view(), person.name(), person.ring()),
+                    Optional.empty(),
                     Optional.empty(),
                     List.of(),
                     others));
@@ -109,6 +115,7 @@ public record InboxListing(
               new Entry(
                   summary,
                   Optional.of(headline(person, asked)),
+                  new FileClaim(asked.signed().request(), Optional.empty()).file(),
                   remarks(person.ring(), asked),
                   open));
         }
@@ -166,6 +173,9 @@ public record InboxListing(
     for (Entry entry : requests) {
       lines.add(
           entry.summary().line(entry.headline()) + (entry.verified() ? "" : " (not verified)"));
+      entry
+          .file()
+          .ifPresent(file -> lines.add(SafeText.line("  file      as stated: " + file.text())));
       entry.remarks().forEach(line -> lines.add("  " + line));
       for (DelegationView one : entry.others()) {
         lines.add(SafeText.line("  decide with --for " + one.principal() + ": " + one.text()));

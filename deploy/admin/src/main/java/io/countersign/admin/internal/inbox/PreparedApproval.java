@@ -63,7 +63,10 @@ public final class PreparedApproval {
             : document.review(person, asked, content);
     Octets enclosed = asked.enclosesDocument() ? content.orElse(null) : null;
     Sheet sheet =
-        Sheet.of(person, asked).following(predecessors(person, asked, enclosed)).showing(review);
+        Sheet.of(person, asked)
+            .following(predecessors(person, asked, enclosed))
+            .showing(review)
+            .comparedBy(document);
     return new PreparedApproval(person, sheet, enclosed);
   }
 

@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.List;
@@ -167,17 +168,18 @@ public record RequestSummary(
 
   /** Formats the summary as one line of a list. */
   String line(Optional<Headline> headline) {
+    String plain = NamedFile.plain(name);
     String lead =
         headline
             .map(Headline::text)
             .map(
                 text ->
                     (isRecord() && text.startsWith(Headline.RING_CHANGE))
-                            || text.endsWith(" " + name)
-                            || text.endsWith(SafeText.quoted(name))
+                            || text.endsWith(" " + plain)
+                            || text.endsWith(SafeText.quoted(plain))
                         ? text
-                        : text + "; " + name)
-            .orElse(name);
+                        : text + "; " + plain)
+            .orElse(plain);
     return SafeText.line(
         "%s  %-8s  %s, %s, %s, asked by %s, until %s, %s"
             .formatted(

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.agent.internal.delegation.Authority;
 import io.countersign.coordinator.internal.request.GrantUses;
 import io.countersign.deploy.review.internal.ApprovalProgress;
+import io.countersign.deploy.review.internal.CopyComparison;
+import io.countersign.deploy.review.internal.FileClaim;
 import io.countersign.deploy.review.internal.Headline;
 import io.countersign.deploy.review.internal.KeyNames;
 import io.countersign.deploy.review.internal.Members;
@@ -14,6 +16,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +29,7 @@ import java.util.stream.Collectors;
  *
  * @param agent the approver in whose name the decision is made
  * @param authority present if the person acts for that approver
+ * @param match present if the signature would cover the person's copy
  * @param follows by device, the verified approvers whom this person's approval follows
  */
 public record Sheet(
@@ -34,23 +38,34 @@ public record Sheet(
     Optional<Authority> authority,
     Approver.VerifiedRequest asked,
     Optional<Review> review,
+    Optional<CopyComparison> match,
     Map<String, List<String>> follows) {
 
   public static Sheet of(Approver person, Approver.VerifiedRequest asked) {
     return new Sheet(
-        person.ring(), person.principal(), person.authority(), asked, Optional.empty(), Map.of());
+        person.ring(),
+        person.principal(),
+        person.authority(),
+        asked,
+        Optional.empty(),
+        Optional.empty(),
+        Map.of());
   }
 
   public Sheet showing(Review content) {
-    return new Sheet(ring, agent, authority, asked, Optional.of(content), follows);
+    return new Sheet(ring, agent, authority, asked, Optional.of(content), match, follows);
+  }
+
+  public Sheet comparedBy(DocumentCheck check) {
+    return new Sheet(ring, agent, authority, asked, review, check.match(), follows);
   }
 
   Sheet following(Map<String, List<String>> predecessors) {
-    return new Sheet(ring, agent, authority, asked, review, predecessors);
+    return new Sheet(ring, agent, authority, asked, review, match, predecessors);
   }
 
   Sheet about(Approver.VerifiedRequest later) {
-    return new Sheet(ring, agent, authority, later, review, follows);
+    return new Sheet(ring, agent, authority, later, review, match, follows);
   }
 
   public RequestSummary summary() {
@@ -65,6 +80,7 @@ public record Sheet(
     lines.addAll(summary().signedLines());
     linkedPerson()
         .ifPresent(name -> lines.add("linked to " + name + ", who controls that requester"));
+    lines.addAll(new FileClaim(request(), match).lines());
     review.ifPresent(content -> lines.addAll(content.lines()));
 
     authority.ifPresent(
@@ -155,6 +171,9 @@ public record Sheet(
   public ObjectNode json() {
     ObjectNode json = json(summary()).put("requesterPerson", linkedPerson().orElse(""));
     review.ifPresent(content -> json.putPOJO("content", content));
+    boolean confirmed = new FileClaim(request(), match).isConfirmed();
+    NamedFile.of(request())
+        .ifPresent(file -> json.putPOJO("file", file).put("fileConfirmed", confirmed));
     authority.ifPresent(right -> json.put("for", agent).put("acting", right.acting().text()));
     return json.putPOJO("headline", headline())
         .put("note", request().note())
@@ -193,6 +212,10 @@ public record Sheet(
   public List<String> warnings() {
     List<String> warnings =
         new ArrayList<>(SafeText.warnings("the document's name", request().name()));
+    String file = NamedFile.nameOf(request());
+    if (!request().name().startsWith(file)) {
+      warnings.addAll(SafeText.warnings("the file's name", file));
+    }
     review.ifPresent(content -> warnings.addAll(content.warnings()));
     return warnings;
   }

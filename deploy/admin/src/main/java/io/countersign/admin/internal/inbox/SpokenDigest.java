@@ -10,6 +10,10 @@ import io.countersign.protocol.evidence.SigningRequest;
  * either.
  */
 final class SpokenDigest {
+  /** A tool such as sbsign sends the digest of a structure, which no copy has. */
+  static final String ADVICE =
+      "ask the requester for the digest, and give it with --digest HEX. --document FILE works only if their tool hashed the file as it is";
+
   private SpokenDigest() {}
 
   /** Returns true if the requester stated neither content nor size. */

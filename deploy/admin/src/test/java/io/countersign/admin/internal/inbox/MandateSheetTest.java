@@ -7,8 +7,10 @@ import io.countersign.client.FileFormat;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.FormatSigning;
+import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.deploy.review.internal.MandateReview;
 import io.countersign.deploy.review.internal.Review;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.testing.TestMandates;
@@ -23,7 +25,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,7 +38,7 @@ class MandateSheetTest {
 
   @Test
   void aGrantSaysWhoWhatHowOftenAndUntilWhen() {
-    Review review = MandateReview.of(MADE.ring(), MAKE.grant(7), Set.of(), false);
+    Review review = MandateReview.of(MADE.ring(), MAKE.grant(7), Map.of(), false);
     assertThat(review.body())
         .contains(
             "who: operator",
@@ -57,8 +58,13 @@ class MandateSheetTest {
             "last", "document", entries.get(0).alg(), text.length(), text.sha256().hex(), text));
     Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(entries));
 
-    Review cut = MandateReview.of(MADE.ring(), batch, Set.of(0), false);
-    Review full = MandateReview.of(MADE.ring(), batch, Set.of(), true);
+    Review cut =
+        MandateReview.of(
+            MADE.ring(),
+            batch,
+            Map.of(0, new CopyComparison(CopyComparison.Verdict.MATCHES, "raw", "", List.of())),
+            false);
+    Review full = MandateReview.of(MADE.ring(), batch, Map.of(), true);
 
     assertThat(cut.cut()).isTrue();
     assertThat(cut.body())
@@ -84,9 +90,9 @@ class MandateSheetTest {
             .toList();
     Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(entries));
 
-    assertThat(MandateReview.of(MADE.ring(), batch, Set.of(), false).warnings())
+    assertThat(MandateReview.of(MADE.ring(), batch, Map.of(), false).warnings())
         .endsWith("warnings not listed here: 3; show all entries to read them");
-    assertThat(MandateReview.of(MADE.ring(), batch, Set.of(), true).warnings()).hasSize(23);
+    assertThat(MandateReview.of(MADE.ring(), batch, Map.of(), true).warnings()).hasSize(23);
   }
 
   @Test
@@ -99,7 +105,7 @@ class MandateSheetTest {
     assertThatThrownBy(() -> BatchCopies.confirm(batch, KEY, folder))
         .hasMessageContaining("is not the document of entry 2");
     Files.writeString(Files.createDirectory(folder.resolve("sub")).resolve("b"), "b");
-    assertThat(BatchCopies.confirm(batch, KEY, folder)).containsExactlyInAnyOrder(0, 1);
+    assertThat(BatchCopies.confirm(batch, KEY, folder)).containsOnlyKeys(0, 1);
   }
 
   @Test
@@ -143,6 +149,57 @@ class MandateSheetTest {
   }
 
   @Test
+  void everyFileThatDiffersOrIsMissingIsNamed(@TempDir Path folder) throws IOException {
+    Files.writeString(folder.resolve("a"), "x");
+    Files.writeString(folder.resolve("b"), "b");
+    Files.writeString(folder.resolve("c"), "x");
+
+    assertThatThrownBy(() -> BatchCopies.confirm(MAKE.batch("a", "b", "c", "d"), KEY, folder))
+        .hasMessageContainingAll("entry 1, a", "entry 3, c", "entry 4, d")
+        .hasMessageNotContaining("entry 2");
+  }
+
+  @Test
+  void aShortHashOfALargeFileNeedsACopy() {
+    for (String format : List.of("openpgp", "openpgp-clear", "minisign", "rpm", "authenticode")) {
+      BatchCopies.requireNoneNeeded(stating(format, 1 << 20));
+      assertThatThrownBy(() -> BatchCopies.requireNoneNeeded(stating(format, (1 << 20) + 1)))
+          .hasMessageContainingAll("entry 1, app,", "--document DIR");
+    }
+    BatchCopies.requireNoneNeeded(stating("jar", 1 << 30));
+  }
+
+  @Test
+  void aPackageIsOnlyAClaimWithoutItsFile(@TempDir Path folder) {
+    Mandate batch = stating("authenticode", 9);
+
+    assertThat(MandateReview.of(MADE.ring(), batch, Map.of(), false).body())
+        .contains(
+            "1. app",
+            "    file, as stated: 9 bytes, format authenticode",
+            "    SHA-256 " + "0".repeat(64));
+    assertThatThrownBy(() -> BatchCopies.confirm(batch, KEY, folder))
+        .hasMessageContaining("has no such file");
+  }
+
+  private static Mandate stating(String format, long size) {
+    Batch.Entry plain = TestMandates.entry("a");
+    FileSubject subject = new FileSubject("app", size, "0".repeat(64), format, Map.of());
+    return MAKE.of(
+        Batch.PURPOSE,
+        Batch.of(
+            List.of(
+                new Batch.Entry(
+                    "app",
+                    "document",
+                    plain.alg(),
+                    plain.size(),
+                    plain.digest(),
+                    TestMandates.content("a"),
+                    subject))));
+  }
+
+  @Test
   void aNameDoesNotHideAnEntrysKindFromTheHeadline() {
     Batch.Entry plain = TestMandates.entry("a");
     Octets bytes = TestMandates.content("b");
@@ -152,7 +209,7 @@ class MandateSheetTest {
     assertThat(List.of(MAKE.batch("a"), MAKE.of(Batch.PURPOSE, Batch.of(List.of(plain, other)))))
         .map(
             batch ->
-                MandateReview.of(MADE.ring(), batch, Set.of(), false)
+                MandateReview.of(MADE.ring(), batch, Map.of(), false)
                     .headline()
                     .orElseThrow()
                     .text())

@@ -143,7 +143,7 @@ public final class RpmPackage {
     return Math.floorMod(-length, Long.BYTES);
   }
 
-  private long headerStart() {
+  public long headerStart() {
     return (long) LEAD_BYTES + signaturesLength + padding(signaturesLength);
   }
 

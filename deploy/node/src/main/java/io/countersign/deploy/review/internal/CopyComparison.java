@@ -1,19 +1,23 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.client.FormatException;
 import io.countersign.client.internal.DocumentDigests;
-import io.countersign.client.internal.cms.CmsFormat;
 import io.countersign.client.internal.formats.SigningInputs;
-import io.countersign.client.internal.jar.JarFormat;
+import io.countersign.client.internal.formats.SubjectCheck;
 import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.client.internal.openpgp.KeyCertification;
+import io.countersign.client.internal.rpm.RpmPackage;
 import io.countersign.client.internal.ssh.SshFiles;
-import io.countersign.protocol.evidence.ContentKind;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.ssh.SshCertificate;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
@@ -26,9 +30,14 @@ import java.util.Optional;
  *
  * @param format for a match: {@code raw}, a value of {@code sign --as}, or a purpose
  * @param detail what was checked, why it differs, or why it cannot be compared
- * @param warnings what is signed otherwise than the copy asks
+ * @param warnings for a match, what is signed otherwise than the copy asks; for a difference, its
+ *     reason, if one is known
  */
 public record CopyComparison(Verdict verdict, String format, String detail, List<String> warnings) {
+  private static final String RAW = "raw";
+  private static final String ANOTHER = "is not the document";
+  private static final int HEAD_BYTES = 128;
+
   public enum Verdict {
     MATCHES,
     DIFFERS,
@@ -43,8 +52,69 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
   public static CopyComparison of(
       SigningRequest request, PublicKey key, Optional<Octets> content, Path copy)
       throws IOException {
+    CopyComparison found = direct(request, key, content, copy);
+    boolean mayBeRpmsign =
+        found.verdict == Verdict.DIFFERS
+            && NamedFile.of(request).filter(file -> file.format().equals("openpgp")).isPresent()
+            && isRpm(copy);
+    return mayBeRpmsign && signsHeader(request, key, content, copy) ? inFormat("rpm") : found;
+  }
+
+  private static CopyComparison direct(
+      SigningRequest request, PublicKey key, Optional<Octets> content, Path copy)
+      throws IOException {
+    FileSubject subject = request.subject();
+    if (subject == null) {
+      return withoutSubject(request, key, content, copy);
+    }
+    SubjectCheck check = SubjectCheck.of(request, key, content, copy);
+    String why = SafeText.line(check.detail());
+    return switch (check.verdict()) {
+      case CONFIRMED -> inFormat(subject.format());
+      case SAME_CONTENT -> inFormat(subject.format()).ofAnotherFile();
+      case FALSE_CLAIM -> differs(ANOTHER, why);
+      case DIFFERS ->
+          isDocument(request, copy) ? inFormat(RAW).ofAnotherFile() : differs(ANOTHER, why);
+      case UNKNOWN -> isDocument(request, copy) ? inFormat(RAW).ofAnotherFile() : unknown(why);
+    };
+  }
+
+  private static boolean isRpm(Path copy) throws IOException {
+    try (InputStream in = Files.newInputStream(copy)) {
+      return RpmPackage.recognises(in.readNBytes(HEAD_BYTES));
+    }
+  }
+
+  /**
+   * rpmsign hands over a package's header. For a version 3 signature it asks again, with the
+   * payload.
+   */
+  private static boolean signsHeader(
+      SigningRequest request, PublicKey key, Optional<Octets> content, Path rpm)
+      throws IOException {
+    Path part = Files.createTempFile("countersign-", ".part");
+    try (InputStream in = Files.newInputStream(rpm);
+        OutputStream out = Files.newOutputStream(part)) {
+      RpmPackage checked = RpmPackage.read(rpm);
+      out.write(checked.header());
+      if (direct(request, key, content, part).format.equals("openpgp")) {
+        return true;
+      }
+      in.skipNBytes(checked.headerStart() + checked.header().length);
+      in.transferTo(out);
+      return direct(request, key, content, part).format.equals("openpgp");
+    } catch (FormatException damaged) {
+      return false;
+    } finally {
+      Files.delete(part);
+    }
+  }
+
+  private static CopyComparison withoutSubject(
+      SigningRequest request, PublicKey key, Optional<Octets> content, Path copy)
+      throws IOException {
     if (isDocument(request, copy)) {
-      return matches("raw", "your copy has the request's digest");
+      return inFormat(RAW);
     }
     if (request.size() == SigningRequest.SIZE_UNKNOWN) {
       return unknown(
@@ -80,21 +150,17 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
       return inFormat(format.get());
     }
     if (content.isEmpty()) {
-      return differs("is not the document");
+      return differs(ANOTHER);
     }
     byte[] bytes = content.get().toByteArray();
     if (MinisignFormat.isCommentFor(bytes, key, copy)) {
       return inFormat(MinisignFormat.NAME);
     }
-    boolean described = SigningInputs.describe(bytes).isPresent();
-    boolean foreign =
-        described
-            ? CmsFormat.isOfAnotherTool(bytes) && JarFormat.isArchive(copy)
-            : JarFormat.isSignatureFile(bytes)
-                || List.of(ContentKind.CMS, ContentKind.JWS).contains(ContentKind.of(bytes));
-    return foreign
-        ? unknown("another tool, such as jarsigner, may have made the signed bytes from it")
-        : differs("is not the document");
+    boolean namesFormat = !NamedFile.plain(request.name()).equals(request.name());
+    return !namesFormat && OtherTools.mayHaveMade(content.get(), copy)
+        ? unknown(
+            "another tool, such as jarsigner or apksigner, may have made the signed bytes from it")
+        : differs(ANOTHER);
   }
 
   private static CopyComparison withCertificate(Octets certificate, Path copy) throws IOException {
@@ -124,7 +190,19 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
     }
   }
 
+  private CopyComparison ofAnotherFile() {
+    return new CopyComparison(
+        verdict,
+        format,
+        detail,
+        List.of(
+            "the signature would cover your copy, but the request names a file with another SHA-256"));
+  }
+
   private static CopyComparison inFormat(String format) {
+    if (format.equals(RAW)) {
+      return matches(RAW, "your copy has the request's digest");
+    }
     return matches(
         format,
         "checked: it signs your copy in the format "
@@ -136,12 +214,17 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
     return new CopyComparison(Verdict.MATCHES, format, detail, List.of());
   }
 
-  private static CopyComparison differs(String detail) {
-    return new CopyComparison(Verdict.DIFFERS, "", detail, List.of());
+  private static CopyComparison differs(String detail, String... reasons) {
+    return new CopyComparison(Verdict.DIFFERS, "", detail, List.of(reasons));
   }
 
   private static CopyComparison unknown(String why) {
     return new CopyComparison(Verdict.UNKNOWN, "", why, List.of());
+  }
+
+  /** Returns the reason for a difference in parentheses, after a space, or nothing. */
+  public String because() {
+    return warnings.isEmpty() ? "" : " (" + String.join("; ", warnings) + ")";
   }
 
   /** Adds a match to the review of the signed bytes. */

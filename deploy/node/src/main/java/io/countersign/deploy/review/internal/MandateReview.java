@@ -5,10 +5,12 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,10 +23,11 @@ public final class MandateReview {
   private MandateReview() {}
 
   /**
-   * @param confirmed the slots of a batch whose documents match the approver's own copies
+   * @param confirmed by slot, the matches of a batch's documents with the approver's own copies
    * @param full true to cut nothing
    */
-  public static Review of(Ring ring, Mandate mandate, Set<Integer> confirmed, boolean full) {
+  public static Review of(
+      Ring ring, Mandate mandate, Map<Integer, CopyComparison> confirmed, boolean full) {
     return mandate.terms() instanceof Grant grant
         ? grant(grant)
         : batch(ring, mandate, confirmed, full);
@@ -50,7 +53,8 @@ public final class MandateReview {
   }
 
   /** Every entry is reviewed, so that one that is cut from the list still raises its warnings. */
-  private static Review batch(Ring ring, Mandate mandate, Set<Integer> confirmed, boolean full) {
+  private static Review batch(
+      Ring ring, Mandate mandate, Map<Integer, CopyComparison> confirmed, boolean full) {
     List<Batch.Entry> entries = ((Batch) mandate.terms()).entries();
     List<String> body = new ArrayList<>();
     List<String> warnings = new ArrayList<>();
@@ -60,16 +64,25 @@ public final class MandateReview {
     for (int slot = 0; slot < entries.size(); slot++) {
       SigningRequest entry = mandate.entries().get(slot);
       Optional<Octets> enclosed = entries.get(slot).enclosed();
-      Optional<Review> content = enclosed.map(bytes -> Review.of(ring, entry, bytes, full));
+      FileClaim claim = new FileClaim(entry, Optional.ofNullable(confirmed.get(slot)));
+      Optional<Review> content =
+          enclosed
+              .map(bytes -> Review.of(ring, entry, bytes, full))
+              .map(review -> claim.match().isPresent() ? review.compared() : review);
       if (full || slot < MOST_ENTRIES) {
-        body.addAll(lines(slot, entry, content, confirmed.contains(slot)));
+        body.addAll(lines(slot, claim, content));
         cut |= content.filter(Review::cut).isPresent();
       }
       kinds.add(content.flatMap(Review::headline).orElseGet(() -> Headline.of(entry)).kind());
       String which = "entry " + (slot + 1);
-      warnings.addAll(SafeText.warnings("the name of " + which, entry.name()));
+      warnings.addAll(SafeText.warnings("the name of " + which, NamedFile.nameOf(entry)));
+      claim
+          .match()
+          .ifPresent(one -> one.warnings().forEach(text -> warnings.add(which + ": " + text)));
       content.ifPresent(one -> one.warnings().forEach(text -> warnings.add(which + ": " + text)));
-      unseen += content.isEmpty() && !confirmed.contains(slot) ? 1 : 0;
+      // The attributes of a CMS signature hold only the file's digest.
+      boolean shown = content.filter(one -> !one.kind().equals("cms")).isPresent();
+      unseen += !shown && claim.match().isEmpty() ? 1 : 0;
     }
     if (!full && entries.size() > MOST_ENTRIES) {
       body.add("... and " + (entries.size() - MOST_ENTRIES) + " more");
@@ -90,7 +103,8 @@ public final class MandateReview {
     String title =
         "a batch of %d %s".formatted(entries.size(), entries.size() == 1 ? "document" : "documents")
             + (confirmed.isEmpty() ? "" : "; your copies match " + confirmed.size());
-    List<String> names = entries.stream().map(entry -> Headline.name(entry.name())).toList();
+    List<String> names =
+        mandate.entries().stream().map(NamedFile::nameOf).map(Headline::name).toList();
     return new Review(
         Batch.PURPOSE,
         title,
@@ -112,16 +126,26 @@ public final class MandateReview {
   }
 
   /** Only an entry's first row starts at the margin, so no name or content can imitate an entry. */
-  private static List<String> lines(
-      int slot, SigningRequest entry, Optional<Review> content, boolean confirmed) {
+  private static List<String> lines(int slot, FileClaim claim, Optional<Review> content) {
+    SigningRequest entry = claim.request();
     String indent = "    ";
     String continued = indent.repeat(2);
     String size = entry.size() < 0 ? "size unknown" : entry.size() + " bytes";
     List<String> lines =
-        new ArrayList<>(Page.rows((slot + 1) + ". " + SafeText.line(entry.name()), continued));
+        new ArrayList<>(
+            Page.rows((slot + 1) + ". " + SafeText.line(NamedFile.nameOf(entry)), continued));
     lines.add(indent + entry.purpose() + ", " + size + ", " + entry.alg());
     lines.addAll(Page.rows(indent + entry.digest(), indent));
-    if (confirmed) {
+    if (claim.file().isPresent()) {
+      NamedFile file = claim.file().get();
+      String label = claim.isConfirmed() ? "file: " : "file, as stated: ";
+      lines.addAll(Page.rows(indent + label + FileClaim.facts(file), continued));
+      if (!file.sha256().isEmpty()) {
+        lines.add(indent + "SHA-256 " + file.sha256());
+      }
+      lines.addAll(FileClaim.parameters(file));
+    }
+    if (claim.match().isPresent()) {
       lines.add(indent + "matches your copy");
     }
     if (content.isPresent()) {

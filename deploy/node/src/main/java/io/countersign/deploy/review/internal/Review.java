@@ -2,6 +2,7 @@ package io.countersign.deploy.review.internal;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.formats.ApkSigning;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.coordinator.internal.ca.CrlContext;
@@ -16,6 +17,7 @@ import io.countersign.protocol.internal.ssh.SshCertificate;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -94,7 +96,7 @@ public record Review(
       Ring ring, SignedRequest signed, Octets content, CrlContext crl, boolean full) {
     SigningRequest request = signed.request();
     if (Mandate.isMandate(request)) {
-      return MandateReview.of(ring, Mandate.of(signed, content), Set.of(), full);
+      return MandateReview.of(ring, Mandate.of(signed, content), Map.of(), full);
     }
     return RequestKind.of(request) == RequestKind.CRL
         ? CrlReview.of(ring, request, content, crl, full)
@@ -113,6 +115,8 @@ public record Review(
       page.warn(
           "these bytes may be a hash, which OpenPGP and minisign sign in place of a file: check your own copy with --document FILE");
     }
+    Optional<String> apk = ApkSigning.describe(Octets.of(bytes));
+    apk.ifPresent(page::note);
     ContentKind kind = ContentKind.of(bytes);
     return switch (kind) {
       case X509, CRL, CSR, OCSP, CMS, TIMESTAMP -> Asn1Review.of(kind, bytes, page);
@@ -126,7 +130,11 @@ public record Review(
       case DOCUMENT ->
           SigningInputs.describe(bytes)
               .map(lines -> FormatReview.of(lines, bytes, page))
-              .orElseGet(() -> TextReview.of(bytes, page));
+              .orElseGet(
+                  () ->
+                      apk.isPresent()
+                          ? TextReview.of(bytes, page).compared()
+                          : TextReview.of(bytes, page));
     };
   }
 

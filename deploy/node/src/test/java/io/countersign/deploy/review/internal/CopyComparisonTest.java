@@ -22,7 +22,9 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.openpgp.KeyCertification;
+import io.countersign.client.internal.rpm.RpmPackage;
 import io.countersign.deploy.review.internal.CopyComparison.Verdict;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.ssh.SshCertificate;
@@ -46,6 +48,7 @@ import java.util.Date;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
@@ -68,6 +71,7 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.bc.BcEdECContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 import org.bouncycastle.util.Arrays;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,6 +92,7 @@ class CopyComparisonTest {
   private static final SignatureAlgorithm RSA = RSASSA_PKCS1_V1_5_SHA256;
   private static final String LINE = "Größe: one line of a release \t\r\n- and another\n";
   private static final String MANIFEST = "META-INF/MANIFEST.MF";
+  private static final String SAMPLES = "client/src/test/resources/";
   private static final int SMALL = 300;
   private static final int OVER_LIMIT = (1 << 20) + 77;
   private static final int LARGE = 50_000_000;
@@ -119,6 +124,10 @@ class CopyComparisonTest {
     jars();
     sshCertificates();
     withoutAFile();
+    otherTools();
+    falseSubjects();
+    packages();
+    rpmsign();
     int usual = cases.size();
     if (REGENERATE) {
       table(LARGE);
@@ -333,6 +342,80 @@ class CopyComparisonTest {
     }
   }
 
+  private void packages() throws Exception {
+    String binaries = "admin/src/test/resources/io/countersign/client/internal/formats/";
+    for (SignatureAlgorithm algorithm : List.of(RSA, ED25519)) {
+      sample("rpm", algorithm, SAMPLES + "rpm/widget.rpm", -20);
+    }
+    sample("authenticode", RSA, binaries + "boot.efi", 1030);
+    sample("authenticode", RSA, binaries + "setup.msi", 520);
+  }
+
+  private void sample(String format, SignatureAlgorithm algorithm, String path, int offset)
+      throws Exception {
+    Path file = sample(path);
+    ToBeSigned signed = prepare(format, algorithm, file).toBeSigned();
+    expect(signed, file, MATCHES, format.equals("cosign") ? "raw" : format);
+    expect(signed, changed(file, offset), DIFFERS, "");
+  }
+
+  private Path sample(String path) throws IOException {
+    Path file = Path.of("..", path);
+    return files.add(file.getFileName().toString(), Files.readAllBytes(file));
+  }
+
+  /** A negative offset counts from the end. */
+  private Path changed(Path file, int offset) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    bytes[Math.floorMod(offset, bytes.length)] ^= 1;
+    return files.add("changed-" + file.getFileName(), bytes);
+  }
+
+  private void rpmsign() throws Exception {
+    Path rpm = sample(SAMPLES + "rpm/widget.rpm");
+    RpmPackage read = RpmPackage.read(rpm);
+    byte[] whole = Files.readAllBytes(rpm);
+    byte[] withPayload = Arrays.copyOfRange(whole, (int) read.headerStart(), whole.length);
+    for (byte[] part : List.of(read.header(), withPayload)) {
+      for (SignatureAlgorithm algorithm : List.of(RSA, ED25519)) {
+        ToBeSigned signed =
+            prepare("openpgp", algorithm, files.add("standard-input", part)).toBeSigned();
+        expect(signed, rpm, MATCHES, "rpm");
+        expect(signed, changed(rpm, -20), DIFFERS, "");
+        expect(signed, sample(SAMPLES + "rpm/widget.src.rpm"), DIFFERS, "");
+      }
+    }
+  }
+
+  private void otherTools() throws IOException {
+    Path apk = files.jar("app.apk", "classes.dex", "a");
+    ToBeSigned structure = ToBeSigned.of("app.apk", "document", RSA, new byte[] {44, 0, 0, 0, 40});
+    expect(structure, apk, UNKNOWN, "");
+    expect(structure, files.add("firmware", new byte[] {44, 0, 0, 0, 41}), DIFFERS, "");
+    expect(raw(RSA, files.jar("other.apk", "classes.dex", "b")), apk, DIFFERS, "");
+    expect(
+        ToBeSigned.of("a.xml", "document", RSA, "<ds:SignedInfo/>".getBytes(UTF_8)),
+        files.add("a.xml", "<a/>"),
+        UNKNOWN,
+        "");
+  }
+
+  private void falseSubjects() throws Exception {
+    Path good = files.add("good", "the reviewed file");
+    Path evil = files.add("evil", "another file");
+    for (String format : List.of("openpgp", "cms", "sshsig", "minisign")) {
+      ToBeSigned honest = prepare(format, ED25519, good).toBeSigned();
+      FileSubject stated = honest.subject().orElseThrow();
+      expect(prepare(format, ED25519, evil).toBeSigned(), stated, good, DIFFERS, "");
+      expect(
+          honest,
+          new FileSubject("good", stated.size(), stated.sha256(), "future", Map.of()),
+          good,
+          UNKNOWN,
+          "");
+    }
+  }
+
   private void withoutAFile() throws Exception {
     Path file = files.add("any", "any file");
     for (SigningKey key : List.of(rsa, edwards)) {
@@ -369,7 +452,18 @@ class CopyComparisonTest {
     expect(certificate, files.add("key", edwards.publicKey().getEncoded()), UNKNOWN, "");
   }
 
+  /** Expects the same verdict on rings with and without subjects. */
   private void expect(ToBeSigned signed, Path copy, Verdict verdict, String format)
+      throws IOException {
+    expect(signed, null, copy, verdict, format);
+    if (signed.subject().isPresent()) {
+      FileSubject subject = signed.subject().get();
+      expect(signed, subject, copy, verdict, format.equals("raw") ? subject.format() : format);
+    }
+  }
+
+  private void expect(
+      ToBeSigned signed, @Nullable FileSubject subject, Path copy, Verdict verdict, String format)
       throws IOException {
     String alg = signed.algorithm().label();
     String form = signed.content().isPresent() ? "content" : "digest";
@@ -388,11 +482,14 @@ class CopyComparisonTest {
             1,
             2,
             "00".repeat(16));
+    if (subject != null) {
+      request = request.withSubject(subject);
+    }
     CopyComparison found =
         CopyComparison.of(request, keyFor(signed.algorithm()).publicKey(), signed.content(), copy);
     String name = copy.getFileName().toString();
     assertThat(List.of(found.verdict(), found.format()))
-        .as("%s, %s, with %s", signed.name(), alg, name)
+        .as("%s, %s, %s, with %s: %s", signed.name(), alg, subject, name, found)
         .containsExactly(verdict, format);
     Map<String, Object> wanted =
         Map.of(
@@ -412,6 +509,10 @@ class CopyComparisonTest {
             signed.content().orElse(Octets.EMPTY).toByteArray(),
             "publicKey",
             Octets.of(Ed25519Keys.raw(edwards.publicKey())).hex());
+    wanted = new TreeMap<>(wanted);
+    if (subject != null) {
+      wanted.put("subject", subject);
+    }
     cases.add(new Case(wanted, name, verdict.name().toLowerCase(Locale.ROOT), format));
   }
 
@@ -419,7 +520,9 @@ class CopyComparisonTest {
       throws Exception {
     SigningKey key = keyFor(algorithm);
     List<X509Certificate> chain =
-        List.of("cms", "jar").contains(format) ? List.of(certificate(key)) : List.of();
+        List.of("cms", "jar", "authenticode").contains(format)
+            ? List.of(certificate(key))
+            : List.of();
     return new FormatSigning(new FileFormat(format, algorithm, chain, Map.of()), key, file, NOW)
         .prepare();
   }

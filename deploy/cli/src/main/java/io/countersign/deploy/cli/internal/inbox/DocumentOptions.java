@@ -9,7 +9,7 @@ final class DocumentOptions {
       names = "--document",
       paramLabel = "FILE",
       description =
-          "Hash your own copy of the document instead of the coordinator's. Required to approve if"
+          "Check that the signature would cover your own copy of the file. Required to approve if"
               + " the document was too large to enclose, or only its digest was sent. For a batch,"
               + " name a directory that holds your copies.")
   private String document = "";

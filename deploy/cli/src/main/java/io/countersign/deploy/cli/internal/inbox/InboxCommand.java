@@ -99,7 +99,8 @@ public final class InboxCommand implements Callable<Integer> {
       target.get().writePrivately(content.isPresent() ? content.get() : person.content(asked));
       Console.say("the document is in " + output + ", and its hash matches the request");
     }
-    Sheet sheet = Sheet.of(person, asked).showing(check.review(person, asked, content));
+    Sheet sheet =
+        Sheet.of(person, asked).showing(check.review(person, asked, content)).comparedBy(check);
     if (options.json()) {
       Console.json(sheet.json());
     } else {

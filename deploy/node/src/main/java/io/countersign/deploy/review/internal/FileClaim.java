@@ -1,0 +1,86 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.protocol.wire.Wire;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * What a request says of the file behind its signed bytes, and how far a copy has confirmed that.
+ *
+ * @param match present if the signature would cover the approver's copy
+ */
+public record FileClaim(SigningRequest request, Optional<CopyComparison> match) {
+  /** Programs of earlier releases approve these without a copy, at any size and with any key. */
+  private static final Set<String> COPY_OPTIONAL = Set.of("cms", "jar", "sshsig");
+
+  private static final String INDENT = " ".repeat(10);
+
+  /** Returns true if the signed bytes stand for a file that is too large to enclose. */
+  public static boolean needsCopy(SigningRequest request) {
+    FileSubject subject = request.subject();
+    return subject != null
+        && subject.size() > Wire.MAX_CONTENT
+        && !COPY_OPTIONAL.contains(subject.format())
+        && !(subject.format().equals("minisign") && subject.parameters().containsKey("part"));
+  }
+
+  /** Returns the file, unless the request's own name, size and digest say all of it. */
+  public Optional<NamedFile> file() {
+    return NamedFile.of(request)
+        .filter(file -> request.subject() != null || !file.name().equals(request.name()));
+  }
+
+  /** Returns true if the copy has the stated size, SHA-256 and parameters. */
+  public boolean isConfirmed() {
+    FileSubject subject = request.subject();
+    String format = subject == null ? "raw" : subject.format();
+    return match.filter(one -> one.format().equals(format) && one.warnings().isEmpty()).isPresent();
+  }
+
+  /** Returns the lines of a sheet. The requester's text never begins one. */
+  public List<String> lines() {
+    if (file().isEmpty()) {
+      return List.of();
+    }
+    NamedFile file = file().get();
+    List<String> lines = new ArrayList<>();
+    lines.addAll(
+        Page.rows(
+            SafeText.line("file      " + Headline.name(file.name()) + ", " + facts(file)), INDENT));
+    if (!file.sha256().isEmpty()) {
+      lines.add("SHA-256   " + file.sha256());
+    }
+    lines.addAll(parameters(file));
+    lines.add("these are " + standing());
+    return lines;
+  }
+
+  private String standing() {
+    if (isConfirmed()) {
+      return "confirmed by your copy, except the name";
+    }
+    return "stated by the requester"
+        + (match.isPresent() ? "" : ": check your own copy with --document FILE");
+  }
+
+  static String facts(NamedFile file) {
+    return SafeText.line(
+        (file.size() < 0 ? "size not stated" : file.size() + " bytes")
+            + (file.format().isEmpty() ? "" : ", format " + file.format()));
+  }
+
+  static List<String> parameters(NamedFile file) {
+    List<String> rows = new ArrayList<>();
+    new TreeMap<>(file.parameters())
+        .forEach(
+            (name, value) ->
+                rows.addAll(Page.rows(SafeText.line("  | " + name + ": " + value), "  |     ")));
+    return rows;
+  }
+}

@@ -1,0 +1,56 @@
+package io.countersign.deploy.review.internal;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.countersign.client.internal.cms.CmsFormat;
+import io.countersign.client.internal.formats.ApkSigning;
+import io.countersign.client.internal.formats.SigningInputs;
+import io.countersign.client.internal.jar.JarFormat;
+import io.countersign.protocol.evidence.ContentKind;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/**
+ * Recognises bytes that another signing tool may have made from a file. A request without a subject
+ * does not say whether its bytes are a whole file, so this goes by their kind.
+ */
+final class OtherTools {
+  /** How files that embed a signature begin: ZIP, RPM, PE, MSI, PDF and ELF. */
+  private static final List<String> CONTAINERS =
+      List.of("504b0304", "edabeedb", "4d5a", "d0cf11e0", "25504446", "7f454c46");
+
+  private static final int MAGIC_BYTES = 4;
+  private static final Pattern XML_SIGNATURE = Pattern.compile("<(\\w++:)?SignedInfo");
+
+  private OtherTools() {}
+
+  static boolean mayHaveMade(Octets content, Path copy) throws IOException {
+    byte[] bytes = content.toByteArray();
+    if (SigningInputs.describe(bytes).isPresent()) {
+      return CmsFormat.isOfAnotherTool(bytes) && (isContainer(copy) || JarFormat.isArchive(copy));
+    }
+    String text = new String(bytes, ISO_8859_1);
+    return JarFormat.isSignatureFile(bytes)
+        || List.of(ContentKind.CMS, ContentKind.JWS).contains(ContentKind.of(bytes))
+        || ApkSigning.describe(content).isPresent()
+        || XML_SIGNATURE.matcher(text).lookingAt()
+        || (text.indexOf('\0') >= 0 && !isContainer(bytes) && isContainer(copy));
+  }
+
+  private static boolean isContainer(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      return isContainer(in.readNBytes(MAGIC_BYTES));
+    }
+  }
+
+  private static boolean isContainer(byte[] bytes) {
+    String head = HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, MAGIC_BYTES));
+    return CONTAINERS.stream().anyMatch(head::startsWith);
+  }
+}
