@@ -37,6 +37,7 @@ nav:
       - guides/ssh-certificates.md
       - guides/root-ca-and-acme.md
       - guides/sign-a-release-from-ci.md
+      - guides/sign-packages.md
       - guides/encrypt-application-data.md
       - guides/three-sites.md
       - guides/acme-at-three-sites.md

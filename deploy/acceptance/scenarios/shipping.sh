@@ -4,6 +4,8 @@
 # Machines approve for the keys main, built, tsa and ed, which is Ed25519. Two people approve for release, and their cards lock it.
 steps=(
   ring
+  packages
+  uefi
   search
   rpm
   windows
