@@ -28,10 +28,12 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.regex.Pattern;
 import net.jsign.DigestAlgorithm;
 import net.jsign.Signable;
 import org.apache.poi.poifs.filesystem.POIFSFileSystem;
@@ -110,6 +112,18 @@ class AuthenticodeTest {
   }
 
   @Test
+  void aSignedProgramIsWhatJsignWouldWrite() throws IOException {
+    Path ours = sign(FORMAT, KEY, program());
+    Path theirs = program();
+    try (Signable from = Signable.of(ours.toFile());
+        Signable to = Signable.of(theirs.toFile())) {
+      to.setSignatures(from.getSignatures());
+    }
+
+    assertThat(ours).hasSameBinaryContentAs(theirs);
+  }
+
+  @Test
   void aSignatureHoldsOnlyForItsFileAndKey() throws IOException {
     for (String name : SAMPLES) {
       Path input = file(sample(name));
@@ -159,6 +173,25 @@ class AuthenticodeTest {
     }
     Path installer = sign(FORMAT, KEY, file(sample("setup.msi")));
     rejects(INPUT, "one signature", () -> prepare(adding, installer));
+  }
+
+  @Test
+  void addingASignatureLeavesAllAtVersionOneAndAUefiBinarysUntouched() throws IOException {
+    FileFormat adding = FORMAT.withOption("add-signature", "true");
+    for (String name : List.of("app.exe", "boot.efi")) {
+      Path once = sign(FORMAT, KEY, file(sample(name)));
+      String thrice =
+          HexFormat.of().formatHex(Files.readAllBytes(sign(adding, KEY, sign(adding, KEY, once))));
+      Pattern version = Pattern.compile("2a864886f70d010702a082....3082....0201(..)");
+
+      assertThat(version.matcher(thrice).results().map(found -> found.group(1)))
+          .containsExactly("01", "01", "01");
+      if (name.equals("boot.efi")) {
+        byte[] first = Files.readAllBytes(once);
+        assertThat(thrice)
+            .endsWith(HexFormat.of().formatHex(first, sample(name).length, first.length).repeat(3));
+      }
+    }
   }
 
   @Test

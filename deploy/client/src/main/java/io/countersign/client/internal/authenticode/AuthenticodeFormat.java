@@ -67,7 +67,11 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
   @Override
   public Derived derive(Path input, Terms terms) throws IOException {
     String hash = terms.algorithm().hashAlgorithm();
-    Optional<String> description = Optional.ofNullable(terms.parameters().get(DESCRIPTION));
+    Optional<String> description =
+        terms.parameter(DESCRIPTION).map(given -> terms.require(DESCRIPTION, PLAIN_LINE.pattern()));
+    if (terms.algorithm().isPss() || !(terms.key() instanceof RSAPublicKey)) {
+      throw new Terms.Unusable("Authenticode does not allow the request's algorithm");
+    }
     try (FileBytes file = new FileBytes(input)) {
       Binary binary = Binary.of(file);
       Octets digest = binary.digest(hash);
@@ -147,7 +151,6 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
    */
   @Override
   public void rehearse(Path input, FormatOptions options, Path folder) throws IOException {
-    Embedder unused = SignedBinary.embedder();
     String hash = options.algorithm().hashAlgorithm();
     Octets digest = Octets.of(new byte[options.algorithm().digestLength()]);
     int bits = ((RSAPublicKey) options.key().publicKey()).getModulus().bitLength();

@@ -53,9 +53,9 @@ final class FileBytes implements Closeable {
     }
   }
 
-  void copyTo(FileChannel empty) throws IOException {
-    for (long at = 0; at < size; at = empty.position()) {
-      require(channel.transferTo(at, size - at, empty) > 0, "it ends too early");
+  void copyTo(long until, FileChannel empty) throws IOException {
+    for (long at = 0; at < until; at = empty.position()) {
+      require(channel.transferTo(at, until - at, empty) > 0, "it ends too early");
     }
   }
 

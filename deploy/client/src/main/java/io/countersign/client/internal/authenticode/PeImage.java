@@ -1,14 +1,22 @@
 package io.countersign.client.internal.authenticode;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.LongAdder;
+import org.bouncycastle.util.Pack;
 
 /** A Portable Executable: a Windows program, library or driver, or a UEFI binary. */
 final class PeImage implements Binary {
@@ -36,7 +44,7 @@ final class PeImage implements Binary {
   private static final Set<Integer> UEFI_SUBSYSTEMS = Set.of(10, 11, 12, 13);
 
   /** The revision and the type of a WIN_CERTIFICATE that holds a SignedData. */
-  private static final long SIGNED_DATA = 0x0002_0200;
+  private static final int SIGNED_DATA = 0x0002_0200;
 
   private static final long MAX_CONTENT = (1L << 32) - MAX_SIGNATURE_BYTES;
 
@@ -139,7 +147,7 @@ final class PeImage implements Binary {
     return type;
   }
 
-  long checksumOffset() {
+  private long checksumOffset() {
     return header + CHECKSUM;
   }
 
@@ -167,6 +175,48 @@ final class PeImage implements Binary {
       at = next;
     }
     return all;
+  }
+
+  /** Fills an empty file with the content and a certificate table of these signatures. */
+  void writeWith(List<byte[]> signatures, Path copy) throws IOException {
+    try (FileChannel out = FileChannel.open(copy, StandardOpenOption.WRITE)) {
+      file.copyTo(contentEnd, out);
+      OutputStream bytes = Channels.newOutputStream(out);
+      long start = aligned(contentEnd);
+      bytes.write(new byte[(int) (start - contentEnd)]);
+      for (byte[] signature : signatures) {
+        int length = (int) aligned(signature.length);
+        bytes.write(words(Long.BYTES + length, SIGNED_DATA));
+        bytes.write(Arrays.copyOf(signature, length));
+      }
+      out.position(directory);
+      bytes.write(words((int) start, (int) (out.size() - start)));
+      out.position(checksumOffset());
+      bytes.write(words(0));
+      out.position(checksumOffset());
+      bytes.write(words(checksum(copy)));
+    }
+  }
+
+  /** Returns the one's complement sum of an aligned file's 16-bit words, plus its length. */
+  private static int checksum(Path image) throws IOException {
+    try (FileBytes whole = new FileBytes(image)) {
+      LongAdder total = new LongAdder();
+      whole.copy(0, whole.size(), piece -> total.add(sum(piece.order(ByteOrder.LITTLE_ENDIAN))));
+      return (int) ((total.sum() - 1) % 0xffff + 1 + whole.size());
+    }
+  }
+
+  private static long sum(ByteBuffer piece) {
+    long sum = 0;
+    for (int at = 0; at < piece.limit(); at += Integer.BYTES) {
+      sum += Integer.toUnsignedLong(piece.getInt(at));
+    }
+    return sum;
+  }
+
+  private static byte[] words(int... values) {
+    return Pack.intToLittleEndian(values);
   }
 
   private static long aligned(long offset) {

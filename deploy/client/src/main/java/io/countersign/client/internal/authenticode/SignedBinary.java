@@ -5,7 +5,6 @@ import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.internal.text.Printable;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.cms.ContentInfo;
 import org.bouncycastle.cms.CMSException;
 import org.bouncycastle.cms.CMSSignedData;
@@ -22,36 +22,28 @@ import org.bouncycastle.cms.CMSSignedData;
 final class SignedBinary {
   private SignedBinary() {}
 
-  static Embedder embedder() {
+  private static Embedder embedder() {
     return ServiceLoader.load(Embedder.class)
         .findFirst()
         .orElseThrow(
             () ->
                 new FormatException(
-                    "writing Authenticode needs the library deploy-admin: add it to the class path"));
+                    "signing an MSI needs the library deploy-admin: add it to the class path"));
   }
 
   /** Fills an empty file with the input, its signatures and a new one. */
   static void write(Path input, ContentInfo signature, Path copy) throws IOException {
-    Embedder embedder = embedder();
     try (FileBytes file = new FileBytes(input)) {
-      Binary binary = Binary.of(file);
-      List<CMSSignedData> all = new ArrayList<>();
-      StoredSignature.allOf(binary, file).forEach(earlier -> all.add(earlier.data()));
+      if (Binary.of(file) instanceof PeImage image) {
+        image.writeWith(table(image, file, signature), copy);
+        return;
+      }
+      Embedder embedder = embedder();
       try (FileChannel out = FileChannel.open(copy, StandardOpenOption.WRITE)) {
-        file.copyTo(out);
-        if (binary instanceof PeImage image) {
-          // Jsign adds the old checksum to the new one unless the field is aligned.
-          out.write(ByteBuffer.allocate(Integer.BYTES), image.checksumOffset());
-        }
+        file.copyTo(file.size(), out);
       }
       try {
-        all.add(new CMSSignedData(signature));
-        if (binary.type() == Binary.Type.MSI) {
-          embedder.intoMsi(copy, all);
-        } else {
-          embedder.intoPe(copy, all);
-        }
+        embedder.embed(copy, new CMSSignedData(signature));
       } catch (IOException | CMSException | RuntimeException e) {
         // The libraries report damage with many types, and a full disk with one of them.
         throw file.refused(
@@ -59,6 +51,21 @@ final class SignedBinary {
             "check the output's disk, or build the file again");
       }
     }
+  }
+
+  /**
+   * Firmware reads every entry of the certificate table, and Windows only the first, with those
+   * nested in it. Jsign is of no use here: it reorders signatures and changes their version.
+   */
+  private static List<byte[]> table(PeImage image, FileBytes file, ContentInfo added)
+      throws IOException {
+    List<byte[]> entries = new ArrayList<>(image.signatures());
+    if (entries.isEmpty() || image.type() == Binary.Type.UEFI) {
+      entries.add(added.getEncoded(ASN1Encoding.DER));
+    } else {
+      entries.set(0, StoredSignature.allOf(image, file).get(0).nesting(added));
+    }
+    return entries;
   }
 
   static List<StoredSignature> signatures(Path signed) throws IOException {

@@ -9,12 +9,23 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1EncodableVector;
+import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.ASN1InputStream;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.ASN1Set;
+import org.bouncycastle.asn1.DLSequence;
+import org.bouncycastle.asn1.DLSet;
+import org.bouncycastle.asn1.DLTaggedObject;
+import org.bouncycastle.asn1.cms.Attribute;
+import org.bouncycastle.asn1.cms.CMSObjectIdentifiers;
 import org.bouncycastle.asn1.cms.ContentInfo;
+import org.bouncycastle.asn1.cms.SignerInfo;
 import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
 import org.bouncycastle.asn1.x509.DigestInfo;
 import org.bouncycastle.cms.CMSException;
@@ -29,6 +40,9 @@ import org.bouncycastle.cms.SignerInformation;
  */
 record StoredSignature(
     CMSSignedData data, boolean forMsi, DigestInfo digest, WithEvidence.SignedBytes signed) {
+  /** The place of the unsigned attributes in a SignerInfo that has signed ones. */
+  private static final int UNSIGNED_FIELD = 6;
+
   private static final Map<ASN1ObjectIdentifier, String> HASHES =
       Map.of(
           NISTObjectIdentifiers.id_sha256, "SHA-256",
@@ -81,6 +95,31 @@ record StoredSignature(
         .map(table -> table.get(Spc.NESTED_SIGNATURE))
         .map(attribute -> List.of(attribute.getAttributeValues()))
         .orElse(List.of());
+  }
+
+  /** Encodes it with one more nested signature. All else keeps its bytes and its order. */
+  byte[] nesting(ContentInfo added) throws IOException {
+    SignerInfo own = signer().toASN1Structure();
+    ASN1EncodableVector unsigned = new ASN1EncodableVector();
+    for (ASN1Encodable one :
+        Objects.requireNonNullElse(own.getUnauthenticatedAttributes(), new DLSet())) {
+      if (!Attribute.getInstance(one).getAttrType().equals(Spc.NESTED_SIGNATURE)) {
+        unsigned.add(one);
+      }
+    }
+    ASN1Encodable[] nested =
+        Stream.concat(nested().stream(), Stream.of(added)).toArray(ASN1Encodable[]::new);
+    unsigned.add(new DLSequence(new ASN1Encodable[] {Spc.NESTED_SIGNATURE, new DLSet(nested)}));
+    ASN1Encodable[] fields =
+        ASN1Sequence.getInstance(data.toASN1Structure().getContent()).toArray();
+    ASN1Encodable[] signers = ASN1Set.getInstance(fields[fields.length - 1]).toArray();
+    ASN1Encodable[] first =
+        Arrays.copyOf(ASN1Sequence.getInstance(signers[0]).toArray(), UNSIGNED_FIELD + 1);
+    first[UNSIGNED_FIELD] = new DLTaggedObject(false, 1, new DLSet(unsigned));
+    signers[0] = new DLSequence(first);
+    fields[fields.length - 1] = new DLSet(signers);
+    return new ContentInfo(CMSObjectIdentifiers.signedData, new DLSequence(fields))
+        .getEncoded(ASN1Encoding.DL);
   }
 
   /** Returns its hash function, if it uses one of SHA-2 throughout. */
