@@ -48,6 +48,7 @@ async function askAndApprove(person, file, format, certificate) {
   await page.getByText(NOTE).waitFor();
   await page.locator('input[type=file]').setInputFiles(file);
   await page.getByText('This is the document').waitFor();
+  if (format !== 'raw') await page.getByText('Confirmed by your copy').waitFor();
   await decide(person);
 }
 

@@ -11,7 +11,7 @@ import { LARGEST_SIGNATURE_FILE, SIGNATURE_FILE_START } from './jar.js';
 import { readJson } from './json.js';
 import { trailerIn } from './openpgp.js';
 import { hasControls } from './request.js';
-import { readRpm } from './rpm.js';
+import { isRpm, readRpm } from './rpm.js';
 import { FILE_PURPOSES, parseName } from './subject.js';
 import { isZip } from './zip.js';
 
@@ -77,8 +77,9 @@ function sshStrings(bytes, count) {
 /** rpmsign asks for an OpenPGP signature of a package's header, and may ask again with the payload. @type {typeof compareAs} */
 async function asFileOrHeader(file, wanted, terms, watch) {
   const found = await compareAs(file, wanted, terms, watch);
-  const rpm = found.verdict === 'differs' && terms.format === 'openpgp' && await ifWellFormed(() => readRpm(file, watch));
-  if (!rpm) return found;
+  if (found.verdict !== 'differs' || terms.format !== 'openpgp' || !(await isRpm(file))) return found;
+  const rpm = await readRpm(file, watch).catch((error) => (error instanceof CheckFailed ? error : Promise.reject(error)));
+  if (rpm instanceof CheckFailed) return { verdict: 'differs', why: rpm.message };
   for (const part of [rpm.header, new Blob([rpm.header, rpm.payload])]) {
     const inner = await compareAs(part, wanted, terms, watch);
     if (inner.verdict === 'matches') return judged(true, 'rpm', { ...rpm.facts, ...inner.parameters });
@@ -149,8 +150,8 @@ async function dsse(file, wanted, watch) {
 }
 
 /** Bytes in no known format do not rule out a file that a tool signs in a way of its own. @type {Format} */
-async function ofAnotherTool(file, { content }) {
-  if (!content) return undefined;
+async function ofAnotherTool(file, { content, name }) {
+  if (!content || parseName(name).format) return undefined;
   const xml = /^<(\w+:)?SignedInfo/.test(latin1(content.subarray(0, 64)));
   return xml || (content.includes(0) && !CONTAINER.test(hex(content.subarray(0, 4))) && await isContainer(file)) ? FOREIGN : undefined;
 }

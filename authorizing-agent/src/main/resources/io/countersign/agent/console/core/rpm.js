@@ -10,6 +10,9 @@ const [NAME, VERSION, RELEASE, EPOCH, ARCH, SOURCE_RPM, SOURCE_PACKAGE, PAYLOAD_
 const HEADER_DIGESTS = { 'SHA-1': 269, 'SHA-256': 273 };
 const [INT32, STRING, STRINGS] = [4, 6, 8];
 
+/** @param {Blob} file */
+export const isRpm = async (file) => hex(await bytesOf(file.slice(0, 4))) === LEAD_MAGIC;
+
 /** @param {Blob} file @param {number} start */
 async function headerAt(file, start) {
   const head = await fieldsOf(partOf(file, start, ROW_BYTES), true);
@@ -36,7 +39,7 @@ async function headerAt(file, start) {
 
 /** Returns the header and what it says, once it is known to stand for the payload. @param {Blob} file @param {import('./digest.js').Watch} watch */
 export async function readRpm(file, watch) {
-  requireIntact(hex(await bytesOf(file.slice(0, 4))) === LEAD_MAGIC, 'it is no RPM package');
+  requireIntact(await isRpm(file), 'it is no RPM package');
   const signatures = await headerAt(file, LEAD_BYTES);
   const { bytes, rows, value, end } = await headerAt(file, signatures.end + (-signatures.end & 7));
   for (const [hash, tag] of Object.entries(HEADER_DIGESTS)) {

@@ -70,7 +70,9 @@ export function copiesCard({ compare, several, csr, spoken, onMatch, signal }) {
     const outcome = await compare(files, { signal: mine, onProgress: (fraction) => (progress.value = fraction) })
       .catch((error) => ({ match: /** @type {Match} */ ('none'), message: errorNotice(error) }));
     input.value = '';
-    if (!mine.aborted) show(outcome);
+    if (mine.aborted) return;
+    show(outcome);
+    result.scrollIntoView({ block: 'nearest' });
   }
 
   for (const type of /** @type {const} */ (['dragover', 'dragleave', 'drop'])) {
@@ -174,7 +176,7 @@ export function csrCopy(judge, otherwise) {
 const MARKS = { matches: ['Matches your copy', 'ok'], unknown: ['Cannot be compared', 'info'], differs: ['Differs from your copy', 'bad'] };
 
 /** @param {BatchEntry} entry */
-const isUnseen = (entry) => !entry.content || needsCopy(entry);
+const isUnseen = (entry) => !entry.content || needsCopy(entry) || ['rpm', 'authenticode'].includes(fileOf(entry).format);
 
 /**
  * Matches files with entries by name. Several choices add up.

@@ -1,7 +1,7 @@
 // Has the web server check an evidence file against the ring's records. The document is hashed in this page.
 import { base64url } from '../core/bytes.js';
 import { compareCopy } from '../core/copy.js';
-import { hashFile } from '../core/digest.js';
+import { hashFile, isDocument } from '../core/digest.js';
 import { fileOf, plainName } from '../core/subject.js';
 import { dateTime, fill, h, safeText } from '../ui/dom.js';
 import { card, errorNotice, facts, notice, pageHead, table } from '../ui/parts.js';
@@ -41,7 +41,8 @@ export function evidencePage({ session }) {
       const alone = await session.post('/api/evidence', { evidence: text });
       if (!document || !alone.good) return report(alone);
       const finding = await compareInFormat(document, alone);
-      return finding ? report(alone, finding) : report(await session.post('/api/evidence', { evidence: text, document: await describe(document) }));
+      if (finding && !(await isDocument(document, { ...alone, alg: alone.evidence.algorithm }))) return report(alone, finding);
+      return report(await session.post('/api/evidence', { evidence: text, document: await describe(document) }), finding);
     };
     const shown = await ask().catch(errorNotice);
     if (mine === turn) fill(result, shown);

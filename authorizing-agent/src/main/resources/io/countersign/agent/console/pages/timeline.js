@@ -89,14 +89,15 @@ async function endedPage(visit, id, ended, culprits) {
       notice('bad', 'No record of the ring accepts what the coordinator sent: tell your administrator', safeText(sentence(error.message))));
   }
   const file = signed ? fileOf(signed.request) : entry.file;
-  const title = file && FILE_PURPOSES.includes(entry.purpose) ? file.name : titleOf(entry);
+  const ofFile = FILE_PURPOSES.includes(entry.purpose);
+  const title = file && ofFile ? file.name : titleOf(entry);
   const reported = signed && title !== file?.name && [' · The coordinator’s title for ', safeText(entry.name)];
   return h('div', { class: 'stack' }, backToRequests(),
     pageHead(safeText(title), [stateBadge(entry), ` ${dateTime(entry.ended)}`, reported]), culpritNotices(culprits),
     !signed && notice('warn', 'Only the coordinator’s summary is left here',
       'The request is in an archive that was taken from the coordinator’s journal directory. Its operator can put that back.'),
     h('div', { class: 'split' },
-      h('div', { class: 'stack' }, fileCard(file), signed && entry.state === 'signed' && evidenceCard(visit, id, fileOf(signed.request).name),
+      h('div', { class: 'stack' }, ofFile && fileCard(file), signed && entry.state === 'signed' && evidenceCard(visit, id, fileOf(signed.request).name),
         card('Request', facts([
           ['Key', safeText(`${entry.key} (${entry.purpose}), ${entry.algorithm}`)], ['Asked by', safeText(entry.requester)], ['Signed bytes', sizeOf(entry.size)],
           [safeText(hashOf(entry.algorithm)), h('code', {}, safeText(entry.digest))], ['Id', h('code', {}, id)],
