@@ -90,7 +90,7 @@ class SubjectApiTest {
 
   @Test
   void aSignatureAndAnOpenBatchAreFoundByTheHashOfTheFile() throws Exception {
-    assertThat(json(sign("app.tar (SSH signature)", FILE)).get("state").asText())
+    assertThat(json(sign("README (SSH signature)", FILE)).get("state").asText())
         .isEqualTo("signed");
     json(sign("old.tar (SSH signature)", null));
     assertThat(batch().statusCode()).isEqualTo(202);

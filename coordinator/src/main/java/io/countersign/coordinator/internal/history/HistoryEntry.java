@@ -60,7 +60,9 @@ public record HistoryEntry(
   /** Returns a copy in which a missing title and file are derived from the name. */
   public HistoryEntry shown() {
     return with(
-        title != null ? title : NamedFile.plain(name),
+        title != null
+            ? title
+            : NamedFile.title(name, file == null ? NamedFile.plain(name) : file.name()),
         file != null ? file : NamedFile.of(purpose, name, size, digest).orElse(null));
   }
 

@@ -83,6 +83,9 @@ public final class Batches {
     boolean subjects =
         items.stream().anyMatch(item -> item.subject().isPresent()) && access.takesSubjects();
     byte[] list = list(items, subjects).toByteArray();
+    if (list.length > Mandate.MAX_BYTES) {
+      throw new FormatException("the list of this batch exceeds 1 MiB: sign fewer files at once");
+    }
     Ring.KeySet keySet = access.keySet(key);
     for (ToBeSigned item : items) {
       // The list has only a document's digest, so the ring would apply this rule after approval.
@@ -90,7 +93,9 @@ public final class Batches {
           && !keySet.record().signsAnything()) {
         Optional<SigningRule.Violation> violation =
             SigningRule.check(
-                keySet, access.request(key, item, options), item.content().orElse(null));
+                keySet,
+                access.request(key, Subjects.asSent(item, subjects), options),
+                item.content().orElse(null));
         if (violation.isPresent()) {
           throw MandateSupport.refusal(item.name() + ": " + violation.get().detail());
         }
@@ -102,7 +107,7 @@ public final class Batches {
         key, ToBeSigned.of(name, Batch.PURPOSE, items.get(0).algorithm(), list), options);
   }
 
-  /** Leaves the subjects out if the list has no room for them. */
+  /** Leaves the subjects of earlier formats out if the list has no room for them. */
   private static Octets list(List<ToBeSigned> items, boolean subjects) {
     Octets list;
     try {
@@ -112,11 +117,10 @@ public final class Batches {
     } catch (EvidenceException e) {
       throw new FormatException(String.valueOf(e.getMessage()));
     }
-    if (list.length() > Mandate.MAX_BYTES) {
-      if (subjects) {
-        return list(items, false);
-      }
-      throw new FormatException("the list of this batch exceeds 1 MiB: sign fewer files at once");
+    if (subjects
+        && list.length() > Mandate.MAX_BYTES
+        && items.stream().noneMatch(Subjects::isNeeded)) {
+      return list(items, false);
     }
     return list;
   }

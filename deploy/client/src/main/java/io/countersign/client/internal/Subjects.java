@@ -38,23 +38,35 @@ final class Subjects {
     }
     Heard heard = last;
     if (heard == null || heard.until().hasPassed()) {
-      heard = new Heard(areAnnounced(), Deadline.after(REMEMBERED));
+      Optional<Boolean> answer = announced();
+      if (answer.isEmpty()) {
+        return heard != null && heard.taken();
+      }
+      heard = new Heard(answer.get(), Deadline.after(REMEMBERED));
       last = heard;
     }
     return heard.taken();
   }
 
   /** Every ring takes a request without a subject, so a failure is left to the submission. */
-  private boolean areAnnounced() {
+  private Optional<Boolean> announced() {
     try {
       byte[] body = coordinators.get("/v1/formats", Duration.ZERO);
-      return Json.readIgnoringUnknown("api", body, JsonNode.class).path("subjects").booleanValue();
-    } catch (ClientException | EvidenceException downOrOlder) {
-      return false;
+      return Optional.of(
+          Json.readIgnoringUnknown("api", body, JsonNode.class).path("subjects").booleanValue());
+    } catch (ClientException e) {
+      return e.transientFailure() ? Optional.empty() : Optional.of(false);
+    } catch (EvidenceException unreadable) {
+      return Optional.empty();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return false;
+      return Optional.empty();
     }
+  }
+
+  /** Returns true for a format that no release signed without a subject. */
+  static boolean isNeeded(ToBeSigned item) {
+    return item.subject().filter(file -> NAMED_AS_FILE.contains(file.format())).isPresent();
   }
 
   ToBeSigned asSent(ToBeSigned item) {

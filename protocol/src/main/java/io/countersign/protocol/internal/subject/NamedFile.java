@@ -88,6 +88,12 @@ public record NamedFile(
     return stated(request).map(NamedFile::name).orElseGet(() -> plain(request.name()));
   }
 
+  /** Returns what a title calls a request. It never names another file than the subject does. */
+  public static String title(String requestName, String fileName) {
+    String plain = plain(requestName);
+    return plain.equals("trusted comment of " + fileName) ? plain : fileName;
+  }
+
   /** Returns a request's name without its format's parameters. */
   public static String plain(String requestName) {
     return SUFFIX.matcher(requestName).replaceFirst("");

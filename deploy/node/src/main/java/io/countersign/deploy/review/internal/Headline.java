@@ -40,7 +40,7 @@ public record Headline(String kind, String sentence) {
 
   /** Returns what the request says without its content. */
   public static Headline of(SigningRequest request) {
-    String sign = "sign " + name(NamedFile.plain(request.name()));
+    String sign = "sign " + name(NamedFile.title(request.name(), NamedFile.nameOf(request)));
     String key = KeyNames.of(request.key());
     return switch (RequestKind.of(request)) {
       case DOCUMENT, CMS -> new Headline(DOCUMENT, sign);
