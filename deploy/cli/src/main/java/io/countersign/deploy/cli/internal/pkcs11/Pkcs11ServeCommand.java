@@ -107,7 +107,7 @@ final class Pkcs11ServeCommand implements Callable<Integer> {
     ToolSettings settings =
         new ToolSettings(
             options.existing().clientConfig(), keys, certificates, wait, grant, name, note.text());
-    // Many tools complain of a key whose type they do not know.
+    // OpenSSL's engine (libp11 0.4.12) finds no key at all on a token that has an Ed25519 key.
     Set<KeyType> types = keys.isEmpty() ? Set.of(KeyType.RSA) : Set.of(KeyType.values());
     try (RingSigner signer = RingSigner.open(settings, types, Console::say);
         TokenServer server =
@@ -120,8 +120,8 @@ final class Pkcs11ServeCommand implements Callable<Integer> {
       } else if (signer.keys().stream()
           .anyMatch(key -> KeyType.of(key.publicKey()) == KeyType.ED25519)) {
         Console.say(
-            "p11-kit 0.26.5 and earlier do not forward CKM_EDDSA: if a tool reports an invalid"
-                + " mechanism, see docs/sign/existing-tools.md");
+            "p11-kit 0.26.5 and earlier do not forward CKM_EDDSA, and OpenSSL's engine may find no"
+                + " key beside an Ed25519 key: see docs/sign/existing-tools.md");
       }
       server.serve();
     }
