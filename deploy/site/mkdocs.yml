@@ -57,6 +57,7 @@ nav:
           - setup/coordinators.md
           - setup/heartbeats.md
       - Sign:
+          - sign/how-to-sign.md
           - sign/signing.md
           - sign/signature-formats.md
           - sign/existing-tools.md
