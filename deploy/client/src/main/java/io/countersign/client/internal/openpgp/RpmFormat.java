@@ -45,7 +45,7 @@ public final class RpmFormat extends DocumentSignature {
   @Override
   public String output(String input) {
     return SignatureFormat.signedCopy(input)
-        .replaceFirst("\\.src-signed\\.rpm$", "-signed.src.rpm");
+        .replaceFirst("\\.(src|nosrc)-signed\\.rpm$", "-signed.$1.rpm");
   }
 
   @Override
@@ -74,7 +74,14 @@ public final class RpmFormat extends DocumentSignature {
   @Override
   public Prepared prepare(Path input, FormatOptions options) throws IOException {
     Trailer trailer = trailer(options);
-    return derived(input, RpmPackage.readForSigning(input), trailer).prepared();
+    RpmPackage checked = RpmPackage.readForSigning(input);
+    Prepared prepared = derived(input, checked, trailer).prepared();
+    return checked.isSigned()
+        ? prepared.withState(
+            Map.of(
+                Prepared.NOTICE,
+                "it is signed already, and its copy will have only the new signature"))
+        : prepared;
   }
 
   @Override

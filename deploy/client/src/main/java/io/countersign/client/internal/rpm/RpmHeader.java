@@ -43,7 +43,7 @@ public record RpmHeader(
         tags.has(SOURCE_PACKAGE) && !tags.has(SOURCE_RPM)
             ? "src"
             : word(tags, ARCH, "architecture"),
-        tags.text(PAYLOAD_SHA256, TagTable.STRINGS),
+        tags.text(PAYLOAD_SHA256, TagTable.STRINGS).filter(hex -> hex.length() == 64),
         tags.number(FORMAT).orElse(4L));
   }
 

@@ -47,6 +47,7 @@ public final class RpmPackage {
   private static final int MD5 = 1004;
   private static final int DSA_WITH_PAYLOAD = 1005;
   private static final int RESERVED = 1008;
+  private static final int[] SIGNATURES = {RSA, DSA, OPENPGP, RSA_WITH_PAYLOAD, DSA_WITH_PAYLOAD};
   private static final Map<Integer, String> HEADER_DIGESTS =
       Map.of(269, "SHA-1", 273, "SHA-256", 279, "SHA3-256");
 
@@ -158,7 +159,7 @@ public final class RpmPackage {
     if (fields.payloadSha256().isEmpty()) {
       throw new FormatException(
           file
-              + " has no digest of its payload, so a signature of its header would not cover it:"
+              + " has no SHA-256 of its payload, so a signature of its header would not cover it:"
               + " build it with rpm 4.14 or later");
     }
     String found = hash("SHA-256", headerStart() + header.length).hex();
@@ -196,6 +197,10 @@ public final class RpmPackage {
   /** Returns the bytes that a signature covers. They are not copied: do not change them. */
   public byte[] header() {
     return header;
+  }
+
+  public boolean isSigned() {
+    return Arrays.stream(SIGNATURES).anyMatch(signatures::has);
   }
 
   public RpmHeader fields() {
@@ -237,7 +242,7 @@ public final class RpmPackage {
 
   private TagTable signedWith(byte[] packet, boolean rsa) {
     TagTable table = new TagTable(signatures);
-    table.remove(RSA, DSA, OPENPGP, RSA_WITH_PAYLOAD, DSA_WITH_PAYLOAD);
+    table.remove(SIGNATURES);
     table.put(rsa ? RSA : DSA, Value.binary(packet));
     if (fields.format() >= 6) {
       String text = Base64.getEncoder().encodeToString(packet) + "\0";

@@ -124,6 +124,9 @@ class RpmFormatTest {
 
   @Test
   void earlierSignaturesAreReplaced() throws IOException {
+    assertThat(trial.prepare(sample("gpg-signed.rpm"), DEFAULT).state(Prepared.NOTICE))
+        .contains("signed already");
+    assertThat(trial.prepare(widget, DEFAULT).state()).isEmpty();
     assertThat(trial.sign(sample("gpg-signed-v3.rpm"), DEFAULT))
         .isEqualTo(trial.sign(widget, DEFAULT));
   }
