@@ -87,6 +87,11 @@ public interface SignatureFormat {
   /** Returns true if a file that begins with these bytes (at most 64 KiB) is in this format. */
   boolean recognises(byte[] head);
 
+  /** Returns true if such a file may be in this format, when the caller names the format. */
+  default boolean admits(byte[] head) {
+    return recognises(head);
+  }
+
   /**
    * Verifies a file that {@link #recognises} accepts.
    *

@@ -31,7 +31,7 @@ public record FormatVerifier(SignatureFormat format, Path signature) {
    */
   public static FormatVerifier named(String name, Path signature) throws IOException {
     SignatureFormat format = FormatSigning.named(name);
-    if (!format.recognises(head(signature))) {
+    if (!format.admits(head(signature))) {
       throw new FormatException(
           FormatException.Kind.BAD_SIGNATURE, signature + " is not in the format " + name);
     }

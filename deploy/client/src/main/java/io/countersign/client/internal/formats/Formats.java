@@ -9,6 +9,8 @@ import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.client.internal.openpgp.ClearSignedFormat;
 import io.countersign.client.internal.openpgp.OpenPgpFormat;
 import io.countersign.client.internal.openpgp.RpmFormat;
+import io.countersign.client.internal.sigstore.CosignFormat;
+import io.countersign.client.internal.sigstore.DsseFormat;
 import io.countersign.client.internal.sigstore.SigstoreFormat;
 import io.countersign.client.internal.ssh.SshSigFormat;
 import io.countersign.client.internal.timestamp.TimeStampFormat;
@@ -29,6 +31,8 @@ public final class Formats {
           new OpenPgpFormat(),
           new ClearSignedFormat(),
           new SshSigFormat(),
+          new DsseFormat(),
+          new CosignFormat(),
           new SigstoreFormat(),
           new MinisignFormat());
 
