@@ -19,6 +19,7 @@ import io.countersign.agent.internal.held.HeldHistory;
 import io.countersign.deploy.audit.internal.LogRetention;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.node.internal.rebuilder.SiteBuilds;
 import io.countersign.deploy.node.internal.validator.ChallengeCheck;
 import io.countersign.deploy.node.internal.validator.SiteValidator;
 import io.countersign.protocol.evidence.Ring;
@@ -154,9 +155,12 @@ final class AgentsPart implements NodePart {
     return part;
   }
 
-  /** Lets the node validate ACME challenges, with the settings in its directory. */
+  /**
+   * Lets the node validate ACME challenges and compare builds, with the settings in its directory.
+   */
   void validateFrom(Path folder) {
     validator = new SiteValidator(name, keys.identity(), new ChallengeCheck(folder), clock);
+    builds = SiteBuilds.of(folder);
   }
 
   @Override

@@ -1,0 +1,161 @@
+package io.countersign.deploy.node.internal.rebuilder;
+
+import io.countersign.agent.internal.Builds;
+import io.countersign.agent.internal.Builds.Finding;
+import io.countersign.agent.internal.Builds.State;
+import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.client.internal.formats.SubjectCheck;
+import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.security.PublicKey;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Compares requests with the files of the same names below a builder's directory. Not thread-safe.
+ */
+final class BuildFolder {
+  private static final int MAX_FILES = 100_000;
+  private static final int MAX_KNOWN = 10_000;
+  private static final Finding MATCH = new Finding(State.MATCHES, "");
+
+  /** A reproducible build fixes a file's modification time, so that shows no change. */
+  private static final String STAMP = "unix:ino,size,ctime";
+
+  private record Compared(Octets request, int slot, Path file, Map<String, Object> stamp) {}
+
+  /** A waiting request is asked about every few seconds, and its files may have gigabytes. */
+  private final Map<Compared, Finding> known = new LinkedHashMap<>(16, 0.75f, true);
+
+  private final Path node;
+
+  BuildFolder(Path node) {
+    this.node = node;
+  }
+
+  /** Reports a file that differs before one that is missing. */
+  Finding compare(Builds.Question question) {
+    try {
+      List<String> names =
+          question.files().stream().map(one -> NamedFile.nameOf(one.request())).toList();
+      Map<String, List<Path>> built = find(RebuilderFile.builds(node), Set.copyOf(names));
+      List<String> missing = new ArrayList<>();
+      for (int slot = 0; slot < names.size(); slot++) {
+        Finding found = best(question, slot, built.getOrDefault(names.get(slot), List.of()));
+        if (found.state() == State.DIFFERS) {
+          return found;
+        }
+        if (found.state() != State.MATCHES) {
+          missing.add(names.get(slot));
+        }
+      }
+      return missing.isEmpty()
+          ? MATCH
+          : new Finding(
+              State.MISSING,
+              "waits for its site's build of "
+                  + missing.get(0)
+                  + (missing.size() == 1 ? "" : " and " + (missing.size() - 1) + " more"));
+    } catch (IOException e) {
+      return new Finding(State.MISSING, "cannot read its site's builds: " + Causes.of(e));
+    }
+  }
+
+  private Finding best(Builds.Question question, int slot, List<Path> files) throws IOException {
+    Finding found = new Finding(State.MISSING, "");
+    for (Path file : files) {
+      Compared key =
+          new Compared(question.request(), slot, file, Files.readAttributes(file, STAMP));
+      found = known.get(key);
+      if (found == null) {
+        found = judge(question.files().get(slot), question.key(), file);
+        known.put(key, found);
+        if (known.size() > MAX_KNOWN) {
+          known.remove(known.keySet().iterator().next());
+        }
+      }
+      if (found.state() == State.MATCHES) {
+        break;
+      }
+    }
+    return found;
+  }
+
+  private static Finding judge(Builds.Wanted wanted, PublicKey key, Path file) throws IOException {
+    SigningRequest request = wanted.request();
+    FileSubject subject = request.subject();
+    long size = Files.size(file);
+    if (subject == null) {
+      return request.matches(size, DocumentDigests.hash(request.algorithm().hashAlgorithm(), file))
+          ? MATCH
+          : differs(file, "it does not have the request's digest");
+    }
+    // Rules match the request's name.
+    if (!NamedFile.plain(request.name()).equals(subject.name())
+        && !NamedFile.plain(request.name()).equals(DetachedSignatures.shortName(file))) {
+      return differs(file, "the request has another name than its file");
+    }
+    if (size != subject.size()) {
+      return differs(file, "it has %d bytes, not %d".formatted(size, subject.size()));
+    }
+    SubjectCheck check = SubjectCheck.of(request, key, wanted.content(), file);
+    return switch (check.verdict()) {
+      case CONFIRMED -> MATCH;
+      case SAME_CONTENT, DIFFERS, FALSE_CLAIM -> differs(file, check.detail());
+      case UNKNOWN ->
+          new Finding(
+              State.DIFFERS,
+              "its site's build of %s cannot be compared: %s"
+                  .formatted(file.getFileName(), check.detail()));
+    };
+  }
+
+  private static Finding differs(Path file, String how) {
+    return new Finding(
+        State.DIFFERS, "its site's build of %s differs: %s".formatted(file.getFileName(), how));
+  }
+
+  /** The requester chose the names, so none is used as a path. Links are not followed. */
+  private static Map<String, List<Path>> find(Path builds, Set<String> names) throws IOException {
+    Map<String, List<Path>> found = new HashMap<>();
+    Files.walkFileTree(
+        builds,
+        new SimpleFileVisitor<>() {
+          private int seen;
+
+          @Override
+          public FileVisitResult visitFile(Path file, BasicFileAttributes attributes)
+              throws IOException {
+            if (++seen > MAX_FILES) {
+              throw new IOException("there are over " + MAX_FILES + " files: remove old ones");
+            }
+            String name = String.valueOf(file.getFileName());
+            if (attributes.isRegularFile() && names.contains(name)) {
+              found.computeIfAbsent(name, unused -> new ArrayList<>()).add(file);
+            }
+            return FileVisitResult.CONTINUE;
+          }
+
+          /** Skips lost+found, and what the builder has just removed. */
+          @Override
+          public FileVisitResult visitFileFailed(Path file, IOException failure) {
+            return FileVisitResult.CONTINUE;
+          }
+        });
+    return found;
+  }
+}
