@@ -1,5 +1,6 @@
 package io.countersign.protocol.offline;
 
+import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
@@ -7,11 +8,13 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
 import io.countersign.protocol.offline.EvidenceReport.OnBehalf;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -95,12 +98,18 @@ final class ApprovalCheck {
 
   private Approver approver(SignedApproval signed) {
     String name = signed.approval().agent();
+    // Verifiers count builds by this comment, so a node must not pass for a second one.
+    String comment = signed.comments().getOrDefault(name, "");
+    boolean posing =
+        ring.policy().kind(name) == AgentKind.MACHINE
+            && comment.startsWith(Rebuilders.COMMENT)
+            && !comment.equals(Rebuilders.COMMENT + ring.agent(name).orElseThrow().node());
     return new Approver(
         name,
         ring.policy().kind(name),
         signed.approval().device(),
         signed.acting().map(ApprovalCheck::onBehalf),
-        signed.comments());
+        posing ? Map.of() : signed.comments());
   }
 
   private static OnBehalf onBehalf(Acting acting) {
