@@ -4,6 +4,7 @@ import io.countersign.agent.internal.Builds;
 import io.countersign.agent.internal.Builds.Finding;
 import io.countersign.agent.internal.Builds.State;
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.formats.SubjectCheck;
 import io.countersign.protocol.evidence.FileSubject;
@@ -12,6 +13,7 @@ import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,9 +52,9 @@ final class BuildFolder {
   /** Reports a file that differs before one that is missing. */
   Finding compare(Builds.Question question) {
     try {
-      List<String> names =
-          question.files().stream().map(one -> NamedFile.nameOf(one.request())).toList();
-      Map<String, List<Path>> built = find(RebuilderFile.builds(node), Set.copyOf(names));
+      List<String> names = question.files().stream().map(one -> fileName(one.request())).toList();
+      List<Path> closed = new ArrayList<>();
+      Map<String, List<Path>> built = find(RebuilderFile.builds(node), Set.copyOf(names), closed);
       List<String> missing = new ArrayList<>();
       for (int slot = 0; slot < names.size(); slot++) {
         Finding found = best(question, slot, built.getOrDefault(names.get(slot), List.of()));
@@ -69,10 +71,17 @@ final class BuildFolder {
               State.MISSING,
               "waits for its site's build of "
                   + missing.get(0)
-                  + (missing.size() == 1 ? "" : " and " + (missing.size() - 1) + " more"));
+                  + (missing.size() == 1 ? "" : " and " + (missing.size() - 1) + " more")
+                  + (closed.isEmpty() ? "" : "; it may not read " + closed.get(0)));
     } catch (IOException e) {
       return new Finding(State.MISSING, "cannot read its site's builds: " + Causes.of(e));
     }
+  }
+
+  private static String fileName(SigningRequest request) {
+    return NamedFile.stated(request)
+        .map(NamedFile::name)
+        .orElseGet(() -> NamedFile.plain(request.name()));
   }
 
   private Finding best(Builds.Question question, int slot, List<Path> files) throws IOException {
@@ -100,13 +109,17 @@ final class BuildFolder {
     FileSubject subject = request.subject();
     long size = Files.size(file);
     if (subject == null) {
-      return request.matches(size, DocumentDigests.hash(request.algorithm().hashAlgorithm(), file))
-          ? MATCH
-          : differs(file, "it does not have the request's digest");
+      if (request.matches(size, DocumentDigests.hash(request.algorithm().hashAlgorithm(), file))) {
+        return MATCH;
+      }
+      return NamedFile.of(request).filter(named -> named.size() >= 0).isPresent()
+          ? differs(file, "it does not have the request's digest")
+          : unknown(file, "the request does not say how its bytes were made from the file");
     }
     // Rules match the request's name.
-    if (!NamedFile.plain(request.name()).equals(subject.name())
-        && !NamedFile.plain(request.name()).equals(DetachedSignatures.shortName(file))) {
+    String prefix = subject.parameters().equals(Prepared.COMMENT_PART) ? "trusted comment of " : "";
+    if (!List.of(prefix + subject.name(), prefix + DetachedSignatures.shortName(file))
+        .contains(NamedFile.plain(request.name()))) {
       return differs(file, "the request has another name than its file");
     }
     if (size != subject.size()) {
@@ -116,12 +129,14 @@ final class BuildFolder {
     return switch (check.verdict()) {
       case CONFIRMED -> MATCH;
       case SAME_CONTENT, DIFFERS, FALSE_CLAIM -> differs(file, check.detail());
-      case UNKNOWN ->
-          new Finding(
-              State.DIFFERS,
-              "its site's build of %s cannot be compared: %s"
-                  .formatted(file.getFileName(), check.detail()));
+      case UNKNOWN -> unknown(file, check.detail());
     };
+  }
+
+  private static Finding unknown(Path file, String why) {
+    return new Finding(
+        State.DIFFERS,
+        "its site's build of %s cannot be compared: %s".formatted(file.getFileName(), why));
   }
 
   private static Finding differs(Path file, String how) {
@@ -130,7 +145,8 @@ final class BuildFolder {
   }
 
   /** The requester chose the names, so none is used as a path. Links are not followed. */
-  private static Map<String, List<Path>> find(Path builds, Set<String> names) throws IOException {
+  private static Map<String, List<Path>> find(Path builds, Set<String> names, List<Path> closed)
+      throws IOException {
     Map<String, List<Path>> found = new HashMap<>();
     Files.walkFileTree(
         builds,
@@ -150,9 +166,12 @@ final class BuildFolder {
             return FileVisitResult.CONTINUE;
           }
 
-          /** Skips lost+found, and what the builder has just removed. */
+          /** The builder may have just removed it. */
           @Override
           public FileVisitResult visitFileFailed(Path file, IOException failure) {
+            if (failure instanceof AccessDeniedException && !file.endsWith("lost+found")) {
+              closed.add(file);
+            }
             return FileVisitResult.CONTINUE;
           }
         });
