@@ -53,7 +53,8 @@ public final class CosignFormat extends JsonFormat {
         "the signature of a container image",
         "image " + text(field(critical, "identity"), "docker-reference"),
         "digest " + digest,
-        "annotations " + (optional.isEmpty() ? "none" : optional.toString()));
+        "annotations "
+            + (optional.isNull() || optional.isMissingNode() ? "none" : optional.toString()));
   }
 
   @Override

@@ -201,7 +201,7 @@ public final class DsseFormat extends JsonFormat {
       return Optional.empty();
     }
     lines.add(new String(statement, StandardCharsets.UTF_8));
-    return Optional.of(lines);
+    return Arrays.equals(message(statement), signingInput) ? Optional.of(lines) : Optional.empty();
   }
 
   @Override

@@ -80,7 +80,11 @@ abstract class JsonFormat implements SignatureFormat, RebuiltInput {
     if (options.algorithm() != RSA && options.algorithm() != SignatureAlgorithm.ED25519) {
       throw new FormatException("cosign uses RSA keys with SHA-256: leave --hash out");
     }
-    return derived(input, options.algorithm()).prepared();
+    Derived derived = derived(input, options.algorithm());
+    if (derived.toBeSigned().content().isEmpty()) {
+      options.requireRsa(name() + " for over 1 MiB", "name another --key");
+    }
+    return derived.prepared();
   }
 
   @Override

@@ -21,7 +21,7 @@ final class FormatArguments {
       names = "--as",
       paramLabel = "FORMAT",
       description =
-          "Write cms, jws, jar, authenticode, openpgp, openpgp-clear, sshsig, sigstore or minisign (default: a raw"
+          "Write cms, jws, jar, rpm, authenticode, openpgp, openpgp-clear, sshsig, sigstore, dsse, cosign or minisign (default: a raw"
               + " signature).")
   private Optional<String> format = Optional.empty();
 
