@@ -43,6 +43,7 @@ nav:
       - guides/acme-at-three-sites.md
       - guides/approve-in-a-browser.md
       - guides/add-a-key.md
+      - guides/sign-what-was-rebuilt.md
       - guides/upgrade.md
       - guides/back-up-and-restore.md
       - guides/replace-a-device.md
@@ -65,6 +66,7 @@ nav:
           - sign/acme.md
           - sign/ed25519.md
           - sign/ssh-certificates.md
+          - sign/rebuilders.md
           - sign/evidence.md
       - Approve:
           - approve/approving.md
@@ -98,6 +100,7 @@ nav:
           - recipes/maven-release.md
           - recipes/git-tag.md
           - recipes/windows-binary.md
+          - recipes/container-image.md
           - recipes/jwt.md
       - Interfaces and specifications:
           - reference/cli.md

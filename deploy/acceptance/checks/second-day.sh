@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# On the ring of three-sites.md, follows add-a-key.md, approve-in-a-browser.md and acme-at-three-sites.md, and counts their commands.
+# On the ring of three-sites.md, follows add-a-key.md, approve-in-a-browser.md, acme-at-three-sites.md and sign-what-was-rebuilt.md, and counts their commands.
 # Then it looks at the busiest host from inside its units. NO_DEALER=1 makes a ring without a dealer.
 # Needs root, and `mvn -Pdist -DskipTests package`.
 # shellcheck source=../library/sites.sh
@@ -12,6 +12,8 @@
 . "$(dirname "$0")/../library/sites-acme.sh"
 # shellcheck source=../library/sites-hosts.sh
 . "$(dirname "$0")/../library/sites-hosts.sh"
+# shellcheck source=../library/sites-rebuilders.sh
+. "$(dirname "$0")/../library/sites-rebuilders.sh"
 page_read "$page"
 
 install_once fra ams par ada ben cy dee
@@ -24,6 +26,7 @@ follow 'countersign status'
 add_a_key
 console_at_sites
 if has_dealer; then acme_at_sites; else acme_at_sites '--type ed25519'; fi
+rebuilders_at_sites
 require_followed
 units_are_apart fra
 doctor_sees_an_open_unit fra fra-pulse

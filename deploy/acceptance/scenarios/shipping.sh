@@ -9,6 +9,7 @@ steps=(
   search
   rpm
   windows
+  rebuilders # Last, because it upgrades the ring.
 )
 people=$work/people
 approvers='pia ravi'

@@ -1,0 +1,30 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
+# Follows sign-what-was-rebuilt.md. Needs sites-start.sh, sites-acme.sh, and the key of add-a-key.md.
+
+rebuilders_at_sites() {
+  local host
+  page_turn "$guides/sign-what-was-rebuilt.md"
+  patiently 1 hidden fra 'sudo countersign node configure fra-approvers --builds /home'
+  has_line 'unit cannot read' "$work/hidden.log" || fail "a hidden directory: $(cat "$work/hidden.log")"
+  follow 'sudo install'
+  follow 'node configure'
+  for host in fra ams par; do send "$host" "$host.rebuilder" ada; done
+  until_true 300 is_good_or_pause
+  begin '--wait 0' ada
+  values[REQUEST]=$(request_of '--wait 0')
+  finish '--wait 0' ada 4
+  follow 'countersign approve'
+  follow '--wait 5m'
+
+  follow printf
+  follow backdoor
+  follow dpkg-deb
+  follow '[fra par] install'
+  until_true 300 is_good_or_pause
+  begin '--wait 1m' ada
+  finish '--wait 1m' ada 4
+  follow '[ams] install'
+  follow '--wait 10m'
+  follow 'countersign verify'
+  stage "a package is signed once two sites have built it, though the third builder was tampered with"
+}
