@@ -346,9 +346,21 @@ class CopyComparisonTest {
     String binaries = "admin/src/test/resources/io/countersign/client/internal/formats/";
     for (SignatureAlgorithm algorithm : List.of(RSA, ED25519)) {
       sample("rpm", algorithm, SAMPLES + "rpm/widget.rpm", -20);
+      sample("dsse", algorithm, SAMPLES + "sigstore/statement.json", -20);
     }
+    sample("cosign", RSA, SAMPLES + "sigstore/image.json", -20);
     sample("authenticode", RSA, binaries + "boot.efi", 1030);
     sample("authenticode", RSA, binaries + "setup.msi", 520);
+    Path binary = sample(binaries + "boot.efi");
+    List<X509Certificate> chain = List.of(certificate(rsa));
+    for (FileFormat format :
+        List.of(
+            new FileFormat("cms", RSA, chain, Map.of("no-attributes", "true")),
+            new FileFormat("authenticode", RSA, chain, Map.of("description", "Größe")))) {
+      ToBeSigned signed = new FormatSigning(format, rsa, binary, NOW).prepare().toBeSigned();
+      expect(signed, binary, MATCHES, format.name().equals("cms") ? "raw" : format.name());
+      expect(signed, changed(binary, 1030), DIFFERS, "");
+    }
   }
 
   private void sample(String format, SignatureAlgorithm algorithm, String path, int offset)
