@@ -9,8 +9,10 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.client.internal.formats.FormatVerifier;
+import io.countersign.client.internal.formats.SubjectCheck;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.EvidenceLimits;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -33,8 +35,9 @@ import java.util.Optional;
  * A signature in a standard format, verified with its evidence.
  *
  * @param sentence what the format's verifier found
+ * @param subject what the verified file says of the request's subject, if that is in this format
  */
-record FormatEvidence(String sentence, EvidenceReport report) {
+record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCheck> subject) {
   /**
    * Checks the evidence for the signature inside the file, and then the file under that key.
    *
@@ -70,8 +73,28 @@ record FormatEvidence(String sentence, EvidenceReport report) {
                     () -> new VerificationException(Kind.ALTERED, "the ring has no key " + key))
                 .verificationKey(),
             parameters);
+    EvidenceReport report = report(evidence, ring, format.signed(document, verifier.signature()));
     return new FormatEvidence(
-        sentence, report(evidence, ring, format.signed(document, verifier.signature())));
+        sentence, report, subject(verifier, document, ring, report, Optional.empty()));
+  }
+
+  private static Optional<SubjectCheck> subject(
+      FormatVerifier verifier,
+      Optional<Path> document,
+      Ring ring,
+      EvidenceReport report,
+      Optional<Octets> signedBytes)
+      throws IOException {
+    SigningRequest request = report.findings().request();
+    FileSubject stated = request.subject();
+    if (stated == null
+        || !stated.format().equals(verifier.format().name())
+        || (document.isEmpty() && !verifier.format().embeds())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        SubjectCheck.of(
+            request, key(ring, report), signedBytes, document.orElse(verifier.signature())));
   }
 
   /** Finds the signature that the evidence is for, among those of a file. */
@@ -122,7 +145,8 @@ record FormatEvidence(String sentence, EvidenceReport report) {
       if (!format.covers(one, document, verifier.signature())) {
         throw new AdminException(Reason.INTEGRITY, "the evidence is for another document");
       }
-      return new FormatEvidence(sentence, report);
+      return new FormatEvidence(
+          sentence, report, subject(verifier, document, ring, report, Optional.of(one.input())));
     }
     throw failure;
   }

@@ -10,10 +10,14 @@ import io.countersign.admin.internal.file.SignatureInput;
 import io.countersign.admin.internal.file.VerificationException;
 import io.countersign.admin.internal.file.VerificationException.Kind;
 import io.countersign.client.FormatException;
+import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.formats.FormatVerifier;
+import io.countersign.client.internal.formats.RawSubject;
+import io.countersign.client.internal.formats.SubjectCheck;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.EvidenceLimits;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.policy.LargeContent;
@@ -61,9 +65,17 @@ public final class Verification {
    * The verdict.
    *
    * @param failure empty for a good signature
+   * @param fileConfirmed true if the document bears out all of the request's subject but its name
    */
   public record Result(
-      String sentence, Optional<EvidenceReport> evidence, Optional<AdminException> failure) {
+      String sentence,
+      Optional<EvidenceReport> evidence,
+      Optional<AdminException> failure,
+      boolean fileConfirmed) {
+    Result(String sentence, Optional<EvidenceReport> evidence, Optional<AdminException> failure) {
+      this(sentence, evidence, failure, /* fileConfirmed= */ false);
+    }
+
     Result(String sentence, Optional<EvidenceReport> evidence) {
       this(sentence, evidence, Optional.empty());
     }
@@ -180,7 +192,7 @@ public final class Verification {
         TrustAnchor pin = ring.pin();
         EvidenceFile given = EvidenceFiles.read(evidence);
         FormatEvidence found = FormatEvidence.check(verifier, document, given, pin, parameters);
-        return judged(found.sentence(), given, found.report());
+        return judged(found.sentence(), given, found.report(), found.subject());
       }
       return new Result(verifier.verify(document, givenKey(), parameters), Optional.empty());
     } catch (FormatException e) {
@@ -207,16 +219,33 @@ public final class Verification {
                       then,
                       EvidenceCheck.reportUnder(given, then, document, Optional.of(signature)),
                       read.content()));
-      return judged("good " + found.findings().request().alg() + " signature", given, found);
+      SigningRequest request = found.findings().request();
+      DocumentDigests digests = new DocumentDigests(read.size(), read.digests(), read.content());
+      Optional<SubjectCheck> subject =
+          Optional.ofNullable(request.subject())
+              .filter(stated -> stated.format().equals(RawSubject.FORMAT))
+              .map(stated -> SubjectCheck.ofRaw(request, stated, digests));
+      return judged("good " + request.alg() + " signature", given, found, subject);
     } catch (AdminException refused) {
       return failed(refused);
     }
   }
 
-  private Result judged(String sentence, EvidenceFile given, EvidenceReport report) {
+  private Result judged(
+      String sentence, EvidenceFile given, EvidenceReport report, Optional<SubjectCheck> subject) {
+    SubjectCheck.Verdict claim =
+        subject.map(SubjectCheck::verdict).orElse(SubjectCheck.Verdict.UNKNOWN);
+    if (claim == SubjectCheck.Verdict.FALSE_CLAIM) {
+      String lie =
+          "NOT ACCEPTED, although the signature is good: the request described this file falsely to its approvers (%s). Tell the key's owners"
+              .formatted(subject.orElseThrow().detail());
+      return new Result(
+          lie, Optional.of(report), Optional.of(new VerificationException(Kind.ALTERED, lie)));
+    }
     List<String> unmet = demands.unmet(report, given);
     if (unmet.isEmpty()) {
-      return new Result(sentence, Optional.of(report));
+      return new Result(
+          sentence, Optional.of(report), Optional.empty(), claim == SubjectCheck.Verdict.CONFIRMED);
     }
     String verdict = "NOT ACCEPTED, although the signature is good: " + String.join("; ", unmet);
     return new Result(

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Verify a signature offline.",
       "The format, scheme and hash function are detected automatically. A file that holds its own"
-          + " signature (a JAR, a JWS, OpenPGP clear text) can be given alone.",
+          + " signature (a JAR, an RPM, a Windows or UEFI binary, a JWS, OpenPGP clear text) can be given alone.",
       "With --evidence, the command also checks and shows who requested, approved and"
           + " signed. --ring then names the trusted ring: a local ring, the SHA-256 of its first"
           + " configuration record, a connection file, or a file with that record.",
@@ -111,16 +111,21 @@ public final class VerifyCommand implements Callable<Integer> {
         // A method reference would load FailureHandler, and with it picocli.
         result.failure().isPresent() ? FailureHandler.exit(result.failure().get()) : ExitCode.DONE,
         result.sentence(),
-        result.evidence());
+        result.evidence(),
+        result.fileConfirmed());
   }
 
-  private int report(ExitCode exit, String sentence, Optional<EvidenceReport> found) {
+  private int report(
+      ExitCode exit, String sentence, Optional<EvidenceReport> found, boolean fileConfirmed) {
     if (options.json()) {
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("exit", exit.code());
       result.put("good", exit == ExitCode.DONE);
       result.put("detail", sentence);
       found.ifPresent(all -> result.put("evidence", EvidenceView.of(all)));
+      if (found.filter(all -> all.findings().request().subject() != null).isPresent()) {
+        result.put("fileConfirmed", fileConfirmed);
+      }
       Console.json(result);
     } else {
       Console.print(
@@ -128,6 +133,10 @@ public final class VerifyCommand implements Callable<Integer> {
               + ": "
               + sentence);
       found.map(EvidenceText::lines).orElse(List.of()).forEach(line -> Console.print("  " + line));
+      if (fileConfirmed) {
+        Console.say(
+            "the document confirms the size, SHA-256 and details that the requester stated");
+      }
     }
     return exit.code();
   }

@@ -10,6 +10,7 @@ import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.internal.ConnectionFile;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.RingState;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Refusals;
@@ -175,6 +176,30 @@ class EvidenceCommandsTest {
     assertThat(verify(TestEvidence.of(RING, request, AT))).isEqualTo(0);
     Files.writeString(file, "A third one.");
     assertThat(verify(RING.pin().hex())).isEqualTo(10);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raw", "sigstore"})
+  void aRequestThatStatedAnotherFileIsNotAccepted(String format) throws IOException {
+    if (!format.equals("raw")) {
+      SigningKey key = SigningKey.of(RING.ring(), RING.ring().key(TestRing.MAIN).orElseThrow());
+      FormatSigning signing = new FormatSigning(FileFormat.named(format), key, file, AT);
+      signing.attach(signing.prepare(), SIGNATURE, signature);
+    }
+
+    assertThat(verify(stating(format, Octets.of(DOCUMENT).sha256().hex()))).isEqualTo(0);
+    assertThat(verify(stating(format, "ab".repeat(32)))).isEqualTo(6);
+  }
+
+  private static EvidenceFile stating(String format, String sha256) {
+    var subject =
+        new FileSubject(REQUEST.request().name(), DOCUMENT.length, sha256, format, Map.of());
+    var signer = RING.identity(TestRing.REQUESTER);
+    return TestEvidence.of(
+        RING,
+        SignedRequest.sign(
+            REQUEST.request().withSubject(subject), signer.publicKey().serial(), signer::sign),
+        AT);
   }
 
   @Test
