@@ -14,10 +14,12 @@ import java.util.function.UnaryOperator;
  * A document named on the command line: a file, a pipe, or {@code -} for standard input.
  *
  * @param argument as the user gave it
+ * @param label the name that approvers see if the document has none
  */
-public record DocumentSource(String argument) {
-  /** The name that approvers see for a document that has none. */
-  private static final String UNNAMED = "standard-input";
+public record DocumentSource(String argument, String label) {
+  public DocumentSource(String argument) {
+    this(argument, "standard-input");
+  }
 
   /** Reads and hashes the whole document in one pass. */
   public Document read(Collection<String> hashes) throws IOException {
@@ -49,7 +51,7 @@ public record DocumentSource(String argument) {
 
   /** Returns the name that approvers see. */
   public String name() throws IOException {
-    return hasName() ? String.valueOf(path().toAbsolutePath().getFileName()) : UNNAMED;
+    return hasName() ? String.valueOf(path().toAbsolutePath().getFileName()) : label;
   }
 
   /**
@@ -66,7 +68,7 @@ public record DocumentSource(String argument) {
   }
 
   /** Returns false for standard input and for a shell's {@code <(command)}. */
-  private boolean hasName() throws IOException {
+  public boolean hasName() throws IOException {
     return !path().equals(Streams.STANDARD_INPUT) && !Streams.isDescriptor(path());
   }
 }

@@ -7,19 +7,22 @@ import io.countersign.deploy.cli.internal.options.Algorithms;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/** The options of {@code sign} that give a document by its digest alone. */
+/** The options of {@code sign} that give a document by its digest alone, or name one. */
 final class DigestOptions {
   /** Hex digits, which may follow the name of the hash function as in OCI image digests. */
   private static final Pattern DIGEST =
       Pattern.compile("(?:sha(256|384|512):)?([0-9a-f]{64}|[0-9a-f]{96}|[0-9a-f]{128})");
 
   private static final int BITS_PER_DIGIT = 4;
+  private static final int MAX_NAME_BYTES = 255;
 
   @Option(
       names = "--digest",
@@ -32,8 +35,7 @@ final class DigestOptions {
       names = "--name",
       paramLabel = "NAME",
       description =
-          "With --digest: the document's name, which approvers see. The signature goes to NAME.sig"
-              + " (without a name, to standard output).")
+          "With piped input or --digest: the document's name, which approvers see. With --digest, the signature goes to NAME.sig (without a name, to standard output).")
   private String name = "";
 
   boolean isGiven() {
@@ -46,16 +48,29 @@ final class DigestOptions {
    * @param file the FILE argument, or empty
    * @throws CommandFailure unless there is exactly one of FILE and {@code --digest}
    */
-  DocumentSource source(String file) {
+  DocumentSource source(String file) throws IOException {
     if (isGiven() != file.isEmpty()) {
       throw new CommandFailure(
           ExitCode.LOCAL, "give either FILE ('-' is standard input) or --digest HEX [--name NAME]");
     }
     if (!isGiven() && !name.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL, "--name goes with --digest: a file has its own name");
+      return piped(file);
     }
     return new DocumentSource(isGiven() ? (name.isEmpty() ? "-" : name) : file);
+  }
+
+  private DocumentSource piped(String file) throws IOException {
+    String last = name.substring(name.lastIndexOf('/') + 1);
+    DocumentSource source = new DocumentSource(file, last);
+    if (source.hasName()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--name goes with piped input or --digest: a file has its own name");
+    }
+    if (last.matches("\\.{0,2}") || last.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--name takes a file's name of at most 255 bytes, such as app.rpm");
+    }
+    return source;
   }
 
   /** Returns true if approvers would see no name. */

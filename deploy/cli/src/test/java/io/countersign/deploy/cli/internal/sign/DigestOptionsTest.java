@@ -46,6 +46,17 @@ class DigestOptionsTest {
         .isEqualTo("a.iso.sig");
   }
 
+  @Test
+  void namesPipedInputAndNoFile() throws IOException {
+    assertThat(parse("--name", "out/a.rpm").source("-").name()).isEqualTo("a.rpm");
+    assertThat(parse("--name", "a.rpm").source("-").defaultOutput()).isEqualTo("-");
+    assertThatThrownBy(() -> parse("--name", "a").source("b")).hasMessageContaining("its own name");
+    for (String bad : List.of("..", ".", "/", "a/", "x".repeat(256))) {
+      assertThatThrownBy(() -> parse("--name", bad).source("-"))
+          .hasMessageContaining("--name takes");
+    }
+  }
+
   private static DigestOptions parse(String... words) {
     return CommandLine.populateCommand(new DigestOptions(), words);
   }
