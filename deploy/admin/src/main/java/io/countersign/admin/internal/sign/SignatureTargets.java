@@ -8,6 +8,7 @@ import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.client.FileFormat;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.formats.FormatSigning;
+import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,8 @@ import java.util.function.UnaryOperator;
 /**
  * The rule for where the signatures of documents go.
  *
- * @param output a single document's destination, or empty for the usual name beside each document
+ * @param output a single document's destination, a directory with a final slash, or empty for the
+ *     usual name beside each document
  * @param force true to replace existing files
  */
 public record SignatureTargets(String output, boolean evidence, boolean force) {
@@ -32,7 +34,9 @@ public record SignatureTargets(String output, boolean evidence, boolean force) {
     UnaryOperator<String> naming = name -> name + ".sig";
     if (format.isPresent()) {
       SignatureFormat known = FormatSigning.checked(format.get());
-      naming = name -> known.output(name, format.get().options());
+      naming =
+          name ->
+              isDirectory() && known.embeds() ? name : known.output(name, format.get().options());
     }
     if (sources.size() > 1) {
       requireSeparateFiles(sources);
@@ -41,14 +45,19 @@ public record SignatureTargets(String output, boolean evidence, boolean force) {
     sources.forEach(source -> inputs.add(source.path()));
     List<SignatureOutput> targets = new ArrayList<>();
     for (DocumentSource source : sources) {
-      String name = output.isEmpty() ? source.defaultOutput(naming) : output;
+      String name = destination(source, naming);
       SignatureOutput target = SignatureOutput.of(name, evidence, force, inputs);
       for (SignatureOutput earlier : targets) {
         if (earlier.signature().isSameAs(target.signature())) {
           throw new AdminException(
               Reason.LOCAL,
-              "%s and %s are the same file: name each input once"
-                  .formatted(earlier.signature(), target.signature()));
+              "%s and %s are the same file: name each input once%s"
+                  .formatted(
+                      earlier.signature(),
+                      target.signature(),
+                      isDirectory()
+                          ? ", and sign files of one name into separate directories"
+                          : ""));
         }
       }
       targets.add(target);
@@ -56,11 +65,30 @@ public record SignatureTargets(String output, boolean evidence, boolean force) {
     return targets;
   }
 
-  private void requireSeparateFiles(List<DocumentSource> sources) throws IOException {
-    if (!output.isEmpty()) {
+  private boolean isDirectory() {
+    return output.endsWith("/");
+  }
+
+  private String destination(DocumentSource source, UnaryOperator<String> naming)
+      throws IOException {
+    if (!isDirectory()) {
+      return output.isEmpty() ? source.defaultOutput(naming) : output;
+    }
+    try {
+      Files.createDirectories(Path.of(output));
+    } catch (IOException e) {
       throw new AdminException(
           Reason.LOCAL,
-          "--output names one file: leave it out, and each result goes beside its input");
+          "cannot make the directory %s (%s): name another output".formatted(output, Causes.of(e)));
+    }
+    return OutputFile.derived(output + naming.apply(source.name()));
+  }
+
+  private void requireSeparateFiles(List<DocumentSource> sources) throws IOException {
+    if (!output.isEmpty() && !isDirectory()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "--output names one file: end it with '/' for a directory, or leave it out, and each result goes beside its input");
     }
     Set<Path> seen = new HashSet<>();
     for (DocumentSource source : sources) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.SignatureOutput;
+import io.countersign.client.FileFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,6 +31,33 @@ class SignatureTargetsTest {
     assertThatThrownBy(() -> targets("", "a", "a")).hasMessageContaining("named twice");
     assertThatThrownBy(() -> targets(folder + "/out", "a", "b"))
         .hasMessageContaining("names one file");
+  }
+
+  @Test
+  void aDirectoryIsMadeAndTakesEveryResult() throws IOException {
+    assertThat(targets(folder + "/out/", "a", "b"))
+        .map(target -> target.signature().toString())
+        .containsExactly(folder + "/out/a.sig", folder + "/out/b.sig");
+    assertThatThrownBy(() -> targets(folder + "/out/", "a", "out/a"))
+        .hasMessageContaining("same file");
+    assertThatThrownBy(() -> targets(folder + "/a/", "b"))
+        .hasMessageContaining("cannot make the directory");
+  }
+
+  @Test
+  void aSignedCopyKeepsItsNameInAnotherDirectory() throws IOException {
+    var jar = List.of(new DocumentSource(Files.createFile(folder.resolve("a.jar")).toString()));
+    var format = Optional.of(FileFormat.named("jar"));
+
+    assertThat(
+            new SignatureTargets(folder + "/out/", false, true)
+                .of(jar, format, List.of())
+                .get(0)
+                .signature())
+        .hasToString(folder + "/out/a.jar");
+    assertThatThrownBy(
+            () -> new SignatureTargets(folder + "/", false, true).of(jar, format, List.of()))
+        .hasMessageContaining("never overwritten");
   }
 
   private List<SignatureOutput> targets(String output, String... names) throws IOException {
