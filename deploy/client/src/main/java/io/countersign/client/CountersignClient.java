@@ -171,7 +171,7 @@ public final class CountersignClient implements AutoCloseable {
             access,
             key,
             Optional.of(Path.of(output + PendingFile.SUFFIX)),
-            signing.subject(),
+            signing::subject,
             time -> {
               Prepared first = signing.prepare(time);
               signing.rehearse(output.toAbsolutePath().resolveSibling(""), /* authority= */ true);

@@ -32,6 +32,14 @@ import java.util.Optional;
 public record PreparedRequest(
     Optional<Path> file, SignedRequest request, List<Prepared> items, boolean resumed)
     implements StoredRequest {
+  /**
+   * Gives the inputs' digests and the options. A new request asks last, when the files are hashed.
+   */
+  @FunctionalInterface
+  public interface Inputs {
+    Map<String, String> byName() throws IOException;
+  }
+
   /** Produces the bytes to be signed, for a signature with this time. */
   @FunctionalInterface
   public interface Preparation {
@@ -45,21 +53,21 @@ public record PreparedRequest(
   }
 
   /**
-   * @param subject the inputs' digests and the options, which must be those in an existing file
+   * @param subject must be those in an existing file
    * @throws FormatException if the file is damaged, or for another subject, ring or requester
    */
   public static PreparedRequest open(
       RingAccess access,
       String key,
       Optional<Path> file,
-      Map<String, String> subject,
+      Inputs subject,
       Preparation preparation,
       Requester requester)
       throws IOException, InterruptedException {
     Optional<PendingFile> found =
         file.isPresent() ? PendingFile.read(file.get()) : Optional.empty();
     if (found.isPresent()) {
-      found.get().requireSubject(subject, file.get());
+      found.get().requireSubject(subject.byName(), file.get());
       SignedRequest request =
           found.get().verifiedRequest(access.ring(), access.requester(), key, file.get());
       return new PreparedRequest(file, request, found.get().items(), true);
@@ -71,7 +79,7 @@ public record PreparedRequest(
       made = made.ofRun(access, now, preparation, requester);
     }
     if (file.isPresent()) {
-      new PendingFile(subject, made.request.jws().text(), made.items).create(file.get());
+      new PendingFile(subject.byName(), made.request.jws().text(), made.items).create(file.get());
     }
     return made;
   }
@@ -92,10 +100,12 @@ public record PreparedRequest(
       throws IOException, InterruptedException {
     for (SignedRequest earlier : new EarlierRequests(access).like(request.request())) {
       PreparedRequest again =
-          make(
-              file,
-              preparation.prepare(Instant.ofEpochSecond(earlier.request().notBefore())),
-              requester);
+          EarlierRequests.isSame(earlier.request(), request.request())
+              ? this
+              : make(
+                  file,
+                  preparation.prepare(Instant.ofEpochSecond(earlier.request().notBefore())),
+                  requester);
       if (EarlierRequests.isSame(earlier.request(), again.request.request())) {
         return new PreparedRequest(file, earlier, again.items, true);
       }

@@ -24,6 +24,25 @@ public final class SigningOperation {
   @FunctionalInterface
   public interface Submission {
     Reply send(Duration wait, Consumer<Answer> seen) throws IOException, InterruptedException;
+
+    /** Returns a submission that leaves no request open when the wait ends. */
+    default Submission orCancel(Cancellation cancellation) {
+      return (wait, seen) -> {
+        Reply reply = send(wait, seen);
+        // The ring may sign just before it would cancel, and minisign then makes a second request.
+        for (int round = 0; round < 2 && !reply.answer().status().hasEnded(); round++) {
+          cancellation.cancel(reply.id());
+          reply = send(Duration.ZERO, seen);
+        }
+        return reply;
+      };
+    }
+  }
+
+  /** The step that cancels a request, unless it has ended. */
+  @FunctionalInterface
+  public interface Cancellation {
+    void cancel(String id) throws InterruptedException;
   }
 
   /** The step that makes a result safe, for example by writing it to a file. */

@@ -57,6 +57,27 @@ class SigningOperationTest {
     assertThat(String.join(" ", steps)).isEqualTo(expected);
   }
 
+  @ParameterizedTest
+  @CsvSource({"refused, cancel forget", "signed, cancel deliver forget"})
+  void aCallerThatCannotResumeLeavesNothingOpen(String afterwards, String expected)
+      throws Exception {
+    SigningOperation.Submission ring =
+        (wait, seen) -> reply(steps.contains("cancel") ? afterwards : "collecting");
+
+    Reply reply =
+        new SigningOperation(stored, ring.orCancel(id -> steps.add("cancel")))
+            .run(Duration.ZERO, seen -> {}, done -> steps.add("deliver"));
+
+    assertThat(reply.answer().status().state()).isEqualTo(afterwards);
+    assertThat(String.join(" ", steps)).isEqualTo(expected);
+  }
+
+  private static Reply reply(String state) {
+    return Reply.verified(
+        new Answer(new RequestStatus("id", state, "", "", true), Octets.EMPTY, Octets.EMPTY),
+        signature -> true);
+  }
+
   @Test
   void keepsTheApprovalsIfTheResultCannotBeWritten() {
     SigningOperation.Delivery full =

@@ -284,6 +284,7 @@ public final class OutputFile {
       throws IOException, InterruptedException {
     if (isFile()) {
       try (StagedFile staged = StagedFile.beside(path)) {
+        staged.path().toFile().deleteOnExit(); // A signal does not close it.
         producer.writeTo(staged.path());
         if (secret) {
           if (!isForced() && Files.exists(path) && Files.mismatch(path, staged.path()) < 0) {

@@ -19,6 +19,7 @@ public final class FormatJob implements FileJob {
   private final SignatureOutput target;
   private final boolean first;
   private boolean written;
+  private boolean rehearsed;
 
   /**
    * @param first true for the first file of a command, which tries the time-stamp authority for all
@@ -54,6 +55,10 @@ public final class FormatJob implements FileJob {
   @Override
   public Prepared prepare(Instant time) throws IOException {
     Prepared prepared = signing.prepare(time);
+    if (rehearsed) {
+      return prepared; // A CI job tries the times of its run's earlier requests.
+    }
+    rehearsed = true;
     signing.rehearse(target.signature().stagingFolder(), first);
     if (prepared.state().containsKey(Prepared.NOTICE)) {
       session.listener().progress(name + ": " + prepared.state(Prepared.NOTICE));

@@ -5,6 +5,7 @@ import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.client.ClientException;
 import io.countersign.client.SigningOptions;
+import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
@@ -31,11 +32,14 @@ import java.util.Optional;
  * the request has failed for good.
  */
 public final class JobSigning {
+  private static final int NOT_FOUND = 404;
+
   private final RingAccess access;
   private final SigningSession session;
   private final SigningOptions signing;
   private final Duration wait;
   private final Path requesterFolder;
+  private final boolean orCancel;
 
   /** The two halves of the work. */
   public interface Job {
@@ -52,6 +56,15 @@ public final class JobSigning {
   }
 
   public JobSigning(SigningSession session, SigningOptions signing, Duration wait) {
+    this(session, signing, wait, /* orCancel= */ false);
+  }
+
+  /**
+   * @param orCancel true for a caller that never repeats a job, so that nobody approves in vain
+   */
+  public JobSigning(
+      SigningSession session, SigningOptions signing, Duration wait, boolean orCancel) {
+    this.orCancel = orCancel;
     this.access = session.access();
     this.session = session;
     this.signing = signing;
@@ -85,21 +98,55 @@ public final class JobSigning {
   public Reply run(String key, Optional<Path> file, Job job)
       throws IOException, InterruptedException {
     Ring.KeySet unused = access.keySet(key); // A deleted key fails before any work is done.
-    Map<String, String> subject = job.subject();
-    Path place = file.orElseGet(() -> streamFile(key, subject));
+    Path place = file.isPresent() ? file.get() : streamFile(key, job.subject());
+    if (orCancel) {
+      cancelOutdated(key, place, job);
+    }
     PreparedRequest pending =
         PreparedRequest.open(
             access,
             key,
             file.or(() -> Optional.of(place).filter(Files::exists)),
-            subject,
+            job::subject,
             time -> List.of(job.prepare(time)),
             items -> access.request(key, items.get(0), signing));
     pending.requireNote(signing.note());
+    SigningOperation.Submission submission = pending.submission(access, signing.grant());
     return new SigningOperation(
-            new Stored(pending, subject, place, session.listener()),
-            pending.submission(access, signing.grant()))
+            new Stored(pending, job, place, session.listener()),
+            orCancel ? submission.orCancel(this::giveUp) : submission)
         .run(wait, session.requestProgress(), signed -> job.attach(pending.items().get(0), signed));
+  }
+
+  private void giveUp(String id) throws InterruptedException {
+    session
+        .listener()
+        .progress(
+            "the wait has ended, so the request is being cancelled: try again when approvers are ready, or with a longer --wait");
+    Answer unused = access.submitter().cancel(id);
+  }
+
+  /** Ends the request that an earlier run left for other input, and removes its file. */
+  private void cancelOutdated(String key, Path file, Job job)
+      throws IOException, InterruptedException {
+    Optional<PendingFile> found = PendingFile.read(file);
+    if (found.isEmpty() || found.get().subject().equals(job.subject())) {
+      return;
+    }
+    String id =
+        found.get().verifiedRequest(access.ring(), access.requester(), key, file).id().hex();
+    try {
+      String state = access.submitter().cancel(id).status().state();
+      session
+          .listener()
+          .progress(
+              "the earlier request %s was for other input, and is now %s".formatted(id, state));
+    } catch (ClientException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+    }
+    Files.deleteIfExists(file);
   }
 
   /** A stream has no place beside it for a pending file. */
@@ -109,8 +156,7 @@ public final class JobSigning {
   }
 
   /** A job's request, and the place from which a later run resumes it. */
-  private record Stored(
-      PreparedRequest pending, Map<String, String> subject, Path place, Listener listener)
+  private record Stored(PreparedRequest pending, Job job, Path place, Listener listener)
       implements StoredRequest {
     @Override
     public void forget() throws IOException {
@@ -130,7 +176,8 @@ public final class JobSigning {
       }
       try {
         if (pending.file().isEmpty()) {
-          new PendingFile(subject, pending.request().jws().text(), pending.items()).create(place);
+          new PendingFile(job.subject(), pending.request().jws().text(), pending.items())
+              .create(place);
         }
         listener.progress("the request is kept in " + place);
       } catch (IOException e) {

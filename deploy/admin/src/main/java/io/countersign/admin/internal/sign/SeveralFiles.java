@@ -156,27 +156,52 @@ public final class SeveralFiles {
   private PreparedRequest open() throws IOException, InterruptedException {
     OutputFile first = jobs.get(0).target().signature();
     boolean resumed = JobSigning.isPending(first);
-    Map<String, String> subject = new HashMap<>();
-    for (int i = 0; i < jobs.size(); i++) {
-      FileJob job = jobs.get(i);
+    for (FileJob job : jobs) {
       job.requireWritable(resumed);
-      String prefix = "file " + (i + 1) + ": ";
-      job.subject().forEach((name, value) -> subject.put(prefix + name, value));
     }
-    PreparedRequest pending =
-        PreparedRequest.open(
-            session.access(),
-            key,
-            JobSigning.pendingFile(first),
-            subject,
-            this::prepare,
-            entries -> Batches.request(session.access(), key, entries, options));
+    PreparedRequest pending;
+    try {
+      pending =
+          PreparedRequest.open(
+              session.access(),
+              key,
+              JobSigning.pendingFile(first),
+              this::subject,
+              this::prepare,
+              entries -> Batches.request(session.access(), key, entries, options));
+    } catch (FormatException e) {
+      throw withName(e);
+    }
     pending.requireNote(options.note());
     if (pending.items().size() != jobs.size()) {
       throw new AdminException(
           Reason.INTEGRITY, "the .pending file is for other files: delete it to ask again");
     }
     return pending;
+  }
+
+  private Map<String, String> subject() throws IOException {
+    Map<String, String> subject = new HashMap<>();
+    for (int slot = 0; slot < jobs.size(); slot++) {
+      String prefix = prefix(slot);
+      jobs.get(slot).subject().forEach((name, value) -> subject.put(prefix + name, value));
+    }
+    return subject;
+  }
+
+  private static String prefix(int slot) {
+    return "file " + (slot + 1) + ": ";
+  }
+
+  /** A pending file knows its inputs only by number. */
+  private FormatException withName(FormatException failure) {
+    for (int slot = 0; slot < jobs.size(); slot++) {
+      if (Causes.of(failure).startsWith(prefix(slot))) {
+        return new FormatException(
+            failure.kind(), jobs.get(slot).name() + ", " + failure.getMessage());
+      }
+    }
+    return failure;
   }
 
   private List<Prepared> prepare(Instant time) throws IOException, InterruptedException {

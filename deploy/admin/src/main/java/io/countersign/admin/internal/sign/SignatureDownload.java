@@ -100,7 +100,7 @@ public record SignatureDownload(SigningSession session, String id, RequestView f
       if (!own.digest(algorithm).equals(digest)) {
         throw new AdminException(
             Reason.INTEGRITY,
-            "%s is not the document of request %s, which is for '%s': check the id and the file"
+            "%s is not the document of request %s, which is for '%s': check the id and the file, or repeat 'sign' if it was made with --as"
                 .formatted(source.get().argument(), view.id(), view.name()));
       }
       return new Subject(view.size(), wanted -> digest, own::content);

@@ -116,11 +116,17 @@ public final class SignCommand implements PlainCommand {
   private boolean force;
 
   @Option(
+      names = "--or-cancel",
+      description =
+          "For a tool's hook, which cannot resume: cancel the request if the wait ends (exit 3), and one that an earlier run left for this output and other input.")
+  private boolean orCancel;
+
+  @Option(
       names = {"-o", "--output"},
       paramLabel = "OUT",
       description =
           "Where to write the signature (default: FILE.sig, or the format's usual name; '-' is"
-              + " standard output).")
+              + " standard output). DIRECTORY/ takes the results of several files, and signed copies keep their names there.")
   private String output = "";
 
   @Override
@@ -145,7 +151,15 @@ public final class SignCommand implements PlainCommand {
     SigningOptions signing = request.signing();
     evidence.check(signing.mode(), !output.isEmpty());
     Optional<FileFormat> format = formats.format(algorithm);
-    if (format.isEmpty() && files.size() < 2 && signing.grant().isEmpty() && !oidc.isGiven()) {
+    if (orCancel && (files.size() > 1 || evidence.later())) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--or-cancel is for one file, without --combine later");
+    }
+    if (format.isEmpty()
+        && files.size() < 2
+        && !orCancel
+        && signing.grant().isEmpty()
+        && !oidc.isGiven()) {
       return signRaw(source, byDigest, algorithm, signing);
     }
     if (evidence.later()) {
@@ -263,7 +277,7 @@ public final class SignCommand implements PlainCommand {
       throws IOException, InterruptedException {
     job.requireWritable(JobSigning.isPending(job.target().signature()));
     Reply reply =
-        new JobSigning(session, request.signing(), request.waitTime())
+        new JobSigning(session, request.signing(), request.waitTime(), orCancel)
             .run(key, job.target().signature(), job);
     return Outcomes.report(reply, "signature", job.target(), options.json());
   }
@@ -278,11 +292,9 @@ public final class SignCommand implements PlainCommand {
       SigningOptions signing)
       throws IOException, InterruptedException {
     SignatureOutput target =
-        SignatureOutput.of(
-            output.isEmpty() ? source.defaultOutput() : output,
-            evidence.wanted(),
-            force,
-            CommandInputs.of(options, source.path()));
+        new SignatureTargets(output, evidence.wanted(), force)
+            .of(List.of(source), Optional.empty(), CommandInputs.of(options))
+            .get(0);
     target.signature().apartFromJson(options.json());
     try (Session session = Session.open(options.existing(), Console::say)) {
       RecordSync.refresh(session);
