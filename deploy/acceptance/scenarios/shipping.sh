@@ -9,6 +9,7 @@ steps=(
   search
   rpm
   windows
+  hooks
   rebuilders # Last, because it upgrades the ring.
 )
 people=$work/people
