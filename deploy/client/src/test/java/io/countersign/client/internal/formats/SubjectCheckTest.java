@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.countersign.client.FileFormat;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.SubjectCheck.Verdict;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -18,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,6 +99,29 @@ class SubjectCheckTest {
         .isEqualTo(Verdict.FALSE_CLAIM);
   }
 
+  @Test
+  void bothRequestsOfMinisignAreTiedToTheFile() throws IOException {
+    byte[] secret = new byte[32];
+    byte[] point = new byte[32];
+    Ed25519.generatePublicKey(secret, 0, point, 0);
+    SigningKey key =
+        new SigningKey("main", Ed25519Keys.of(point), List.of("document"), Signings.NOW);
+    Path good = file("minisign", "good");
+    Prepared first =
+        new FormatSigning(FileFormat.named("minisign"), key, good, Signings.NOW).prepare();
+    byte[] comment = (" ".repeat(64) + "timestamp:1").getBytes(StandardCharsets.US_ASCII);
+    Ed25519.sign(secret, 0, first.content(), 0, 64, comment, 0);
+    ToBeSigned second =
+        ToBeSigned.of("comment", "document", SignatureAlgorithm.ED25519, comment)
+            .withSubject(first.toBeSigned().subject().orElseThrow());
+
+    for (ToBeSigned one :
+        List.of(first.toBeSigned(), stating(second, "minisign", "part", "comment"))) {
+      assertThat(check(one, key, good)).isEqualTo(Verdict.CONFIRMED);
+      assertThat(check(one, key, file("minisign", "evil"))).isEqualTo(Verdict.DIFFERS);
+    }
+  }
+
   private Path file(String format, String text) throws IOException {
     Path file = Files.writeString(folder.resolve(text), text);
     if (format.equals("jar")) {
@@ -120,9 +148,12 @@ class SubjectCheckTest {
   }
 
   private static Verdict check(ToBeSigned bytes, Path copy) throws IOException {
+    return check(bytes, Signings.KEY.key(), copy);
+  }
+
+  private static Verdict check(ToBeSigned bytes, SigningKey key, Path copy) throws IOException {
     SigningRequest request =
         Signings.request(bytes, true).withSubject(bytes.subject().orElseThrow());
-    return SubjectCheck.of(request, Signings.KEY.key().publicKey(), bytes.content(), copy)
-        .verdict();
+    return SubjectCheck.of(request, key.publicKey(), bytes.content(), copy).verdict();
   }
 }
