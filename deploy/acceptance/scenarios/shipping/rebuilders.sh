@@ -1,9 +1,8 @@
 # shellcheck shell=bash disable=SC2154
-# A locked key signs packages only once two sites have built them. The builder of cobalt was tampered with.
+# A key signs packages only once two sites have built them. The builder of cobalt was tampered with.
 # shellcheck source=deploy/acceptance/library/rpm.sh
 . "$root/deploy/acceptance/library/rpm.sh"
 must cs key public built --as openpgp --user-id 'Example Builds <builds@example.org>' -o built.asc --wait "$limit"
-finished key settings built --unlock request --yes
 says '[13]' 'ring upgrade' cs key rebuilders built --yes
 finished ring upgrade --yes
 for site in amber basalt cobalt; do
@@ -19,20 +18,19 @@ make_rpms dist 2
 make_rpms amber 2
 make_rpms cobalt 2 'a back door'
 release=(sign dist/*.rpm --as rpm --key built --evidence -o signed/)
-says 4 '' ci_job "${release[@]}" --wait 0
-honest=$(asked)
-soon '[04]' 'build of widget-1-1.0-1.noarch.rpm differs' ci_job  "$honest"
-soon '[04]' "waits for its site's build of widget-1-1.0-1.noarch.rpm and 1 more" ci_job  "$honest"
+soon 4 'build of widget-1-1.0-1.noarch.rpm differs' ci_job "${release[@]}" --wait 2
+soon 4 "waits for its site's build of widget-1-1.0-1.noarch.rpm and 1 more" ci_job "${release[@]}" --wait 2
 
 make_rpms basalt 2
-altered=$(ask sign cobalt/widget-1-*.rpm --as rpm --key built -o altered.rpm)
+altered=(cs sign cobalt/widget-1-*.rpm --as rpm --key built -o altered.rpm)
+says 4 '' "${altered[@]}" --wait 0
 must ci_job "${release[@]}" --wait "$limit"
 must rpm_accepts built.asc signed/*.rpm
 verify=(cs verify signed/widget-2-1.0-1.noarch.rpm --evidence signed/widget-2-1.0-1.noarch.rpm.evidence)
 says 0 'matches the build at agents-basalt' "${verify[@]}" --require rebuilders=2
 says 14 'rebuilt for amber, basalt' "${verify[@]}" --require rebuilder=cobalt
 for site in amber basalt; do eventually grep -q agent:build-differs "$nodes/agents-$site"/log/log-*.jsonl; done
-says '[04]' differs cs  "$altered"
+says 4 differs "${altered[@]}" --wait 1
 
 # Its second request has another name than the file.
 must cs sign dist/widget-1-*.rpm --as minisign --key ed --wait "$limit"
