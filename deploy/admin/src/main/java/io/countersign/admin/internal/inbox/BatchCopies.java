@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The comparison of the entries of a batch with the files of the same names below a directory. */
@@ -38,6 +39,9 @@ final class BatchCopies {
 
   /** Their signed bytes may be in the list, but do not show what the package holds. */
   private static final Set<String> PACKAGES = Set.of("rpm", "authenticode");
+
+  /** An RPM header, or a set of attributes with the type SpcIndirectData, whatever is stated. */
+  private static final Pattern PACKAGE_BYTES = Pattern.compile("8eade801|31.*2b060104018237020104");
 
   private record Compared(Path copy, CopyComparison result) {}
 
@@ -62,7 +66,8 @@ final class BatchCopies {
       Compared same = found.get(Verdict.MATCHES);
       Compared other = found.get(Verdict.DIFFERS);
       Compared unclear = found.get(Verdict.UNKNOWN);
-      boolean needed = content.isEmpty() || isPackage(entry) || FileClaim.needsCopy(entry);
+      boolean needed =
+          content.isEmpty() || isPackage(entry, content.get()) || FileClaim.needsCopy(entry);
       if (same != null) {
         confirmed.put(slot, same.result());
       } else if (other != null) {
@@ -110,8 +115,9 @@ final class BatchCopies {
     return found;
   }
 
-  private static boolean isPackage(SigningRequest entry) {
-    return NamedFile.of(entry).map(NamedFile::format).filter(PACKAGES::contains).isPresent();
+  private static boolean isPackage(SigningRequest entry, Octets content) {
+    return PACKAGE_BYTES.matcher(content.hex()).lookingAt()
+        || NamedFile.of(entry).map(NamedFile::format).filter(PACKAGES::contains).isPresent();
   }
 
   private static String some(List<String> problems) {

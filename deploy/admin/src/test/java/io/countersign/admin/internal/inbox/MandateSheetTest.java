@@ -182,6 +182,24 @@ class MandateSheetTest {
         .hasMessageContaining("has no such file");
   }
 
+  @Test
+  void aPackageNeedsItsFileEvenIfNoFormatIsStated(@TempDir Path folder) {
+    for (String hex : List.of("8eade80100000000", "310c060a2b060104018237020104")) {
+      Octets bytes = Octets.ofHex(hex);
+      Batch.Entry entry =
+          new Batch.Entry(
+              "notes",
+              "document",
+              TestMandates.entry("a").alg(),
+              bytes.length(),
+              bytes.sha256().hex(),
+              bytes);
+      Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(List.of(entry)));
+      assertThatThrownBy(() -> BatchCopies.confirm(batch, KEY, folder))
+          .hasMessageContaining("has no such file");
+    }
+  }
+
   private static Mandate stating(String format, long size) {
     Batch.Entry plain = TestMandates.entry("a");
     FileSubject subject = new FileSubject("app", size, "0".repeat(64), format, Map.of());

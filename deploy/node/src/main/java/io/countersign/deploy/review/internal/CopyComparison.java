@@ -57,7 +57,11 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
         found.verdict == Verdict.DIFFERS
             && NamedFile.of(request).filter(file -> file.format().equals("openpgp")).isPresent()
             && isRpm(copy);
-    return mayBeRpmsign && signsHeader(request, key, content, copy) ? inFormat("rpm") : found;
+    try {
+      return mayBeRpmsign && signsHeader(request, key, content, copy) ? inFormat("rpm") : found;
+    } catch (FormatException damaged) {
+      return differs(ANOTHER, SafeText.line(String.valueOf(damaged.getMessage())));
+    }
   }
 
   private static CopyComparison direct(
@@ -103,8 +107,6 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
       in.skipNBytes(checked.headerStart() + checked.header().length);
       in.transferTo(out);
       return direct(request, key, content, part).format.equals("openpgp");
-    } catch (FormatException damaged) {
-      return false;
     } finally {
       Files.delete(part);
     }
