@@ -15,6 +15,8 @@ import { decoded, sentence, warningList } from './document.js';
 /** @typedef {(files: File[], watch: import('../core/digest.js').Watch) => Promise<Result>} Compare */
 
 const LARGEST_CSR = 64 << 10;
+/** An RPM's header, or the attributes of Authenticode. */
+const STANDS_FOR_FILE = /^(8eade801|31.*2b060104018237020104)/;
 const ASK_WHY = 'Ask the requester why, before you decide.';
 
 /** The rest of the sentence after a matching file's name, by format. @type {Record<string, string>} */
@@ -176,7 +178,8 @@ export function csrCopy(judge, otherwise) {
 const MARKS = { matches: ['Matches your copy', 'ok'], unknown: ['Cannot be compared', 'info'], differs: ['Differs from your copy', 'bad'] };
 
 /** @param {BatchEntry} entry */
-const isUnseen = (entry) => !entry.content || needsCopy(entry) || ['rpm', 'authenticode'].includes(fileOf(entry).format);
+const isUnseen = (entry) => !entry.content || needsCopy(entry) || ['rpm', 'authenticode'].includes(fileOf(entry).format) ||
+  STANDS_FOR_FILE.test(hex(entry.content));
 
 /**
  * Matches files with entries by name. Several choices add up.
