@@ -96,19 +96,6 @@ public record SubjectCheck(Verdict verdict, String detail) {
         /* everyByte= */ true);
   }
 
-  /**
-   * Returns true if a format makes the request's bytes from the file, whatever the subject says.
-   */
-  public static boolean yields(SigningRequest request, String format, Terms terms, Path copy)
-      throws IOException {
-    Optional<SignatureFormat> known = format(format);
-    try {
-      return known.isPresent() && isAskedFor(known.get().derive(copy, terms), request);
-    } catch (Terms.Unusable | FormatException e) {
-      return false;
-    }
-  }
-
   private static Optional<SignatureFormat> format(String name) {
     return Formats.all().stream().filter(format -> format.name().equals(name)).findFirst();
   }
