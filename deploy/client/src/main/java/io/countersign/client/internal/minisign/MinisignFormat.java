@@ -113,12 +113,7 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
   @Override
   public Prepared prepare(Path input, FormatOptions options) throws IOException {
     byte[] unused = raw(options.key().publicKey());
-    String comment =
-        TIME
-            + options.time().getEpochSecond()
-            + "\tfile:"
-            + PendingRequests.printable(String.valueOf(input.getFileName()))
-            + "\thashed";
+    String comment = TIME + options.time().getEpochSecond() + afterTime(input);
     Optional<String> own = options.parameter(Prepared.COMMENT);
     if (own.isPresent()
         && (!isLine(own.get())
@@ -129,6 +124,19 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
     return derive(input, options.terms(Map.of()))
         .prepared()
         .withState(Map.of(Prepared.COMMENT, own.orElse(comment)));
+  }
+
+  /**
+   * Returns true if the comment in a second request's bytes has only a time and the file's name.
+   */
+  public static boolean hasDefaultComment(byte[] message, Path file) {
+    int start = Math.min(VALUE_BYTES, message.length);
+    return new String(message, start, message.length - start, StandardCharsets.UTF_8)
+        .matches(TIME + "[0-9]{1,12}" + Pattern.quote(afterTime(file)));
+  }
+
+  private static String afterTime(Path input) {
+    return "\tfile:" + PendingRequests.printable(String.valueOf(input.getFileName())) + "\thashed";
   }
 
   private static boolean isLine(String text) {

@@ -7,6 +7,7 @@ import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.formats.SubjectCheck;
+import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.subject.NamedFile;
@@ -121,6 +122,11 @@ final class BuildFolder {
     if (!List.of(prefix + subject.name(), prefix + DetachedSignatures.shortName(file))
         .contains(NamedFile.plain(request.name()))) {
       return differs(file, "the request has another name than its file");
+    }
+    if (!prefix.isEmpty()
+        && !MinisignFormat.hasDefaultComment(
+            wanted.content().orElse(Octets.EMPTY).toByteArray(), file)) {
+      return unknown(file, "no build confirms a --trusted-comment, so leave it out");
     }
     if (size != subject.size()) {
       return differs(file, "it has %d bytes, not %d".formatted(size, subject.size()));
