@@ -23,14 +23,15 @@ soon 4 "waits for its site's build of widget-1-1.0-1.noarch.rpm and 1 more" ci_j
 
 make_rpms basalt 2
 altered=(cs sign cobalt/widget-1-*.rpm --as rpm --key built -o altered.rpm)
-says 4 '' "${altered[@]}" --wait 0
+says '[45]' '' "${altered[@]}" --wait 0
 must ci_job "${release[@]}" --wait "$limit"
 must rpm_accepts built.asc signed/*.rpm
 verify=(cs verify signed/widget-2-1.0-1.noarch.rpm --evidence signed/widget-2-1.0-1.noarch.rpm.evidence)
 says 0 'matches the build at agents-basalt' "${verify[@]}" --require rebuilders=2
 says 14 'rebuilt for amber, basalt' "${verify[@]}" --require rebuilder=cobalt
 for site in amber basalt; do eventually grep -q agent:build-differs "$nodes/agents-$site"/log/log-*.jsonl; done
-says 4 differs "${altered[@]}" --wait 1
+soon 5 differs "${altered[@]}" --wait 1
 
 # Its second request has another name than the file.
 must cs sign dist/widget-1-*.rpm --as minisign --key ed --wait "$limit"
+soon 5 'no build confirms' cs sign dist/widget-2-*.rpm --as minisign --key ed --trusted-comment 'any text' --wait 3

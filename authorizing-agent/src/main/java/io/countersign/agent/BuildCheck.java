@@ -66,7 +66,7 @@ record BuildCheck(
       case MATCHES -> Optional.empty();
       case COMPARING -> Optional.of(Refusal.busy(found.detail(), RETRY_MILLIS));
       case MISSING ->
-          Optional.of(Refusal.of(Refusal.Code.NOT_READY, "agent:build-missing", found.detail()));
+          Optional.of(Refusal.of(Refusal.Code.NOT_READY, Rebuilders.MISSING, found.detail()));
       case DIFFERS -> Optional.of(Refusal.of(Refusal.Code.NOT_AUTHORIZED, DIFFERS, found.detail()));
     };
   }

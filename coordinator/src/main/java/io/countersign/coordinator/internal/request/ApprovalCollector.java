@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.Refusal;
@@ -254,7 +255,8 @@ public final class ApprovalCollector {
                     declined,
                     step.health().policyOf(agent.name(), agent.node()),
                     QuorumView.of(step).lastLink(agent.device()),
-                    before != null && before.deferred())));
+                    before != null && before.deferred(),
+                    before != null && before.building())));
     step.effect(new RequestEffect.ToAgents(agent.node(), question(step, agent)));
   }
 
@@ -368,7 +370,8 @@ public final class ApprovalCollector {
                     busy ? ask.declined() : reason,
                     ask.policy(),
                     ask.after(),
-                    deferred)));
+                    deferred,
+                    busy ? ask.building() : message.refusal().check().equals(Rebuilders.MISSING))));
   }
 
   private static Optional<Ring.Agent> agentAt(

@@ -59,7 +59,7 @@ final class Candidates {
             : Math.max(view.need(name) - view.approvals(name).size(), access.missing());
     for (Ring.Agent agent : agents) {
       TransientState.Ask ask = progress.asks().get(agent.name());
-      boolean declined = ask != null && ask.declined().isPresent();
+      boolean declined = ask != null && ask.declined().isPresent() && !ask.building();
       boolean there = view.isPerson(agent.name()) || health.canAsk(agent.name(), agent.node());
       boolean helps =
           !view.isQuorate(name) || access.missing() == 0 || access.keepers().contains(agent.name());

@@ -75,6 +75,7 @@ public record TransientState(
    * @param policy their policy when they were asked; empty if unknown
    * @param after the last link of the chain that they were sent, or empty
    * @param deferred true if their policy left the request to a person
+   * @param building true if they declined only until their site has built the file
    */
   record Ask(
       Instant last,
@@ -83,7 +84,8 @@ public record TransientState(
       Optional<String> declined,
       String policy,
       String after,
-      boolean deferred) {}
+      boolean deferred,
+      boolean building) {}
 
   /**
    * The failures of one device. It is avoided until it answers a probe and its backoff is over.

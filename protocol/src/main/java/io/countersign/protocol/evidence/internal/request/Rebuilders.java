@@ -12,6 +12,9 @@ public final class Rebuilders {
   /** A machine signs this, and its node's name, as the comment of an approval that it compared. */
   public static final String COMMENT = "matches the build at ";
 
+  /** The check code of a machine that waits for its builder. */
+  public static final String MISSING = "agent:build-missing";
+
   private Rebuilders() {}
 
   /** Returns true if such a rule can allow the kind. Unlocking signs nothing. */
