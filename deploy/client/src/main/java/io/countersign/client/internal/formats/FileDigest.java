@@ -14,25 +14,32 @@ import java.util.concurrent.CompletionException;
 
 /** A file's size and SHA-256, which a second thread finds while a format reads the same file. */
 final class FileDigest {
+  private final InputStream in;
   private final CompletableFuture<DocumentDigests> result;
 
-  private FileDigest(CompletableFuture<DocumentDigests> result) {
-    this.result = result;
-  }
-
-  static FileDigest start(Path file) {
-    return new FileDigest(
+  private FileDigest(InputStream in) {
+    this.in = in;
+    this.result =
         CompletableFuture.supplyAsync(
-            () -> read(file),
+            () -> read(in),
             task -> {
               Thread thread = new Thread(task, "file-digest");
               thread.setDaemon(true);
               thread.start();
-            }));
+            });
   }
 
-  private static DocumentDigests read(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
+  static FileDigest start(Path file) throws IOException {
+    return new FileDigest(Files.newInputStream(file));
+  }
+
+  /** Ends the thread, if it still reads. */
+  void stop() throws IOException {
+    in.close();
+  }
+
+  private static DocumentDigests read(InputStream in) {
+    try (in) {
       DocumentDigests read = DocumentDigests.read(in, List.of("SHA-256"));
       return new DocumentDigests(read.size(), read.digests(), Optional.empty());
     } catch (IOException e) {

@@ -13,7 +13,6 @@ import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -102,7 +101,7 @@ public final class FormatSigning {
     return subject;
   }
 
-  private FileDigest digest() {
+  private FileDigest digest() throws IOException {
     if (digest == null) {
       digest = FileDigest.start(input);
     }
@@ -127,7 +126,7 @@ public final class FormatSigning {
 
   /** Prepares a signature with another time than the constructor was given. */
   public Prepared prepare(Instant time) throws IOException {
-    Files.newInputStream(input).close(); // An unreadable file is not reported as a damaged one.
+
     FileDigest running = digest();
     Prepared prepared;
     try {

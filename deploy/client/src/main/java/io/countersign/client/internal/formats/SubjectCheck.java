@@ -83,6 +83,8 @@ public record SubjectCheck(Verdict verdict, String detail) {
               Verdict.FALSE_CLAIM,
               "it has the stated SHA-256, but does not give the signed bytes (" + why + ")")
           : new SubjectCheck(Verdict.DIFFERS, "it does not give the signed bytes (" + why + ")");
+    } finally {
+      digest.stop();
     }
   }
 
