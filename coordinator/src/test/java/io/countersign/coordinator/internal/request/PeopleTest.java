@@ -12,12 +12,14 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.change.LocalChange;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.internal.unlock.AddressedAnswer;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
@@ -581,5 +583,27 @@ class PeopleTest {
   private Decisions.Outcome decide(String name, String type, String evidence) {
     return new Decisions(ring, bench.stored, bench.last.quorumView(), bench.now)
         .of(bench.stored.resolved().id(), name, type, evidence);
+  }
+
+  @Test
+  void aMissingBuildLeavesARequestPendingAndOneThatDiffersBlocksIt() {
+    bench.submit("parallel");
+    allDecline(Refusal.of(Refusal.Code.NOT_READY, Rebuilders.MISSING, "waits"));
+    allDecline(Refusal.busy("compares", 500));
+    assertThat(bench.view().people().declined()).isNotEmpty();
+    assertThat(bench.view().canSucceed()).isTrue();
+
+    allDecline(Refusal.of(Refusal.Code.NOT_AUTHORIZED, "agent:build-differs", "differs"));
+    assertThat(bench.view().canSucceed()).isFalse();
+  }
+
+  private void allDecline(Refusal why) {
+    for (RingRecord.AgentEntry agent : ring.record().agents()) {
+      bench.feed(
+          new RequestInput.FromAgents(
+              agent.node(),
+              new AgentProtocol.Declined(
+                  bench.stored.resolved().id(), agent.name(), agent.device(), false, why)));
+    }
   }
 }

@@ -16,6 +16,8 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -30,8 +32,15 @@ import java.util.stream.Stream;
  * @param keepPeople false if people and roles lose their right for the key
  * @param until the end of new cards
  */
-public record RebuilderChange(
-    String key, List<MachineOffer> offers, boolean keepPeople, Instant until) {
+public record RebuilderChange(String key, List<Offered> offers, boolean keepPeople, Instant until) {
+  /** The new machines of one site. */
+  public record Offered(String site, String node, List<EnrolmentFile> cards) {
+    public static Offered read(Path file, Ring ring) throws IOException {
+      MachineOffer offer = MachineOffer.read(MachineOffer.Duty.REBUILDER, file, ring);
+      return new Offered(offer.site(), offer.node(ring).name(), offer.cards());
+    }
+  }
+
   /** Returns what the ring still lacks of it. */
   public RingChange of(Ring ring) {
     Names.key(ring, key);
@@ -50,7 +59,7 @@ public record RebuilderChange(
         change.put(withKeys(agent, agent.keys().stream().filter(other -> !other.equals(key))));
       }
     }
-    for (MachineOffer offer : offers) {
+    for (Offered offer : offers) {
       if (!record.quorums().containsKey(offer.site())) {
         throw Names.mistake(
             "%s has no share of key %s: leave its file out".formatted(offer.site(), key));
@@ -82,12 +91,12 @@ public record RebuilderChange(
     }
   }
 
-  private RingRecord.AgentEntry registration(Ring ring, MachineOffer offer, EnrolmentFile card) {
+  private RingRecord.AgentEntry registration(Ring ring, Offered offer, EnrolmentFile card) {
     if (ring.agent(card.name()).isEmpty()) {
       return new RingRecord.AgentEntry(
           card.name(),
           offer.site(),
-          offer.node(ring).name(),
+          offer.node(),
           card.enrolment().userKey(),
           until.getEpochSecond(),
           false,

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.builds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.builds.RebuilderChange.Offered;
 import io.countersign.admin.internal.host.MachineOffer;
 import io.countersign.admin.internal.policy.PolicyChanges;
 import io.countersign.deploy.review.internal.RebuildCover;
@@ -29,7 +30,7 @@ class RebuilderChangeTest {
     people.upgrade(ring);
   }
 
-  private String handOver(boolean keepPeople, MachineOffer... offers) {
+  private String handOver(boolean keepPeople, Offered... offers) {
     people.take(
         ring,
         new RebuilderChange(
@@ -64,7 +65,32 @@ class RebuilderChangeTest {
     people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
 
     assertThatThrownBy(() -> handOver(false)).hasMessageContaining("too few machines at device-1");
-    assertThatThrownBy(() -> handOver(true, new MachineOffer(1, "lis", List.of())))
+    assertThatThrownBy(() -> handOver(true, new Offered("lis", "lis-approvers", List.of())))
         .hasMessageContaining("lis has no share");
+  }
+
+  @Test
+  void theSitesOffersReplaceThePeopleInOneRecord() {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    Offered[] offers = DEVICES.stream().map(this::offer).toArray(Offered[]::new);
+
+    assertThat(handOver(false, offers)).endsWith("rebuilt for 2 of its devices");
+    assertThat(ring.agent("device-2-build-1").orElseThrow().keys()).containsExactly(KEY);
+    assertThat(
+            new RebuilderChange(KEY, List.of(offers), false, Instant.EPOCH)
+                .of(ring)
+                .changesNothing())
+        .isTrue();
+    assertThatThrownBy(() -> handOver(false, offer("device-1")))
+        .hasMessageContaining("another card");
+  }
+
+  private Offered offer(String site) {
+    return new Offered(
+        site,
+        site.replace("device", "agents"),
+        new MachineOffer(
+                1, site, List.of(people.enrol(site + "-build-1"), people.enrol(site + "-build-2")))
+            .cards());
   }
 }

@@ -2,7 +2,6 @@ package io.countersign.deploy.cli.internal.policy;
 
 import io.countersign.admin.internal.builds.RebuilderChange;
 import io.countersign.admin.internal.change.RingUpdater;
-import io.countersign.admin.internal.host.MachineOffer;
 import io.countersign.admin.internal.policy.CardEnrolment;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -49,9 +48,9 @@ public final class RebuildersCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     try (RingUpdater updater = change.open(options)) {
-      List<MachineOffer> offers = new ArrayList<>();
+      List<RebuilderChange.Offered> offers = new ArrayList<>();
       for (Path file : files) {
-        offers.add(MachineOffer.read(MachineOffer.Duty.REBUILDER, file, updater.ring()));
+        offers.add(RebuilderChange.Offered.read(file, updater.ring()));
       }
       Instant until = CardEnrolment.until(Clock.systemUTC().instant(), CardEnrolment.VALIDITY);
       return options.report(
