@@ -41,6 +41,7 @@ public final class DsseFormat extends JsonFormat {
       Pattern.compile("\\s*+\\{\\s*+\"(payloadType|payload|signatures)\"");
   private static final int MAX_STATEMENT = 16 * MIB;
   private static final int MAX_ENVELOPE = 23 * MIB;
+  private static final int MAX_ENVELOPE_TOKENS = 10_000;
   private static final int MAX_SIGNATURES = 64;
 
   public DsseFormat() {
@@ -79,6 +80,9 @@ public final class DsseFormat extends JsonFormat {
     require(
         !field(fields, "subject").isMissingNode() && !lines.isEmpty(),
         "its 'subject' lists no artifact");
+    require(
+        field(fields, "predicate_type").isMissingNode(),
+        "write 'predicate_type' as 'predicateType'");
     lines.add(0, "predicate " + text(fields, "predicateType"));
     return lines;
   }
@@ -93,7 +97,8 @@ public final class DsseFormat extends JsonFormat {
             one -> {
               String digest = one.getValue().asText();
               require(
-                  one.getValue().isTextual()
+                  one.getKey().matches("[\\w-]+")
+                      && one.getValue().isTextual()
                       && digest.matches(one.getKey().equals("sha256") ? "[0-9a-f]{64}" : "\\S+"),
                   "a subject's digest is malformed");
               line.add(line(one.getKey() + ":" + digest));
@@ -168,7 +173,11 @@ public final class DsseFormat extends JsonFormat {
     }
     JsonNode envelope;
     try (InputStream in = Files.newInputStream(file)) {
-      envelope = JSON.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).readTree(in);
+      envelope =
+          mapper(MAX_ENVELOPE_TOKENS)
+              .reader()
+              .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+              .readTree(in);
     } catch (JacksonException e) {
       throw DetachedSignatures.bad("the DSSE envelope is damaged or cut, or the file has several");
     }

@@ -41,14 +41,7 @@ import java.util.Set;
 /** A format that cosign verifies, whose input is a JSON object that is signed as it was written. */
 abstract class JsonFormat implements SignatureFormat, RebuiltInput {
   static final int MIB = 1024 * 1024;
-  static final JsonMapper JSON =
-      JsonMapper.builder(
-              JsonFactory.builder()
-                  .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-                  .streamReadConstraints(
-                      StreamReadConstraints.builder().maxStringLength(24 * MIB).build())
-                  .build())
-          .build();
+  static final JsonMapper JSON = mapper(Long.MAX_VALUE);
   private static final SignatureAlgorithm RSA = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
   private static final int ED25519_BYTES = 64;
 
@@ -61,6 +54,19 @@ abstract class JsonFormat implements SignatureFormat, RebuiltInput {
   JsonFormat(String expected, int maxBytes) {
     this.expected = expected;
     this.maxBytes = maxBytes;
+  }
+
+  static JsonMapper mapper(long maxTokens) {
+    return JsonMapper.builder(
+            JsonFactory.builder()
+                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .streamReadConstraints(
+                    StreamReadConstraints.builder()
+                        .maxStringLength(24 * MIB)
+                        .maxTokenCount(maxTokens)
+                        .build())
+                .build())
+        .build();
   }
 
   /** Checks the object at which the parser stands, and returns lines for approvers. */

@@ -77,6 +77,10 @@ class CosignFormatsTest {
     rejects(WRONG_KEY, "another key", () -> verify(envelope, OTHER));
     rejects(BAD_SIGNATURE, "changed", () -> verify(envelope.replace("\"eyJf", "\"eyJg"), KEY));
     rejects(BAD_SIGNATURE, "damaged", () -> verify(envelope.substring(0, 99), KEY));
+    rejects(
+        BAD_SIGNATURE,
+        "damaged",
+        () -> verify(envelope.replace("[{", "[" + "{},".repeat(9999) + "{"), KEY));
     rejects(BAD_SIGNATURE, "several", () -> verify(envelope + envelope, KEY));
     rejects(
         INPUT,
@@ -104,6 +108,8 @@ class CosignFormatsTest {
             "[]",
             "\uFEFF" + good,
             good + good,
+            good.replace("sha256", "sha256:00 other"),
+            good.replace("\"predicate\"", "\"predicate_type\""),
             good.substring(0, 54),
             sample("image"),
             good.replace("8cfb", ""),
