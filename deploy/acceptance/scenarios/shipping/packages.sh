@@ -4,8 +4,8 @@
 # shellcheck source=deploy/acceptance/library/rpm.sh
 . "$root/deploy/acceptance/library/rpm.sh"
 make_rpms dist 20
-sign=(sign dist/*.rpm --as rpm --key release --output signed/)
-says '[45]' '' ci_job "${sign[@]}" --wait 0
+sign=(sign --as rpm --key release --output signed/)
+says '[45]' '' ci_job "${sign[@]}" dist/*.rpm --wait 0
 id=$(asked)
 rm -rf signed
 
@@ -18,7 +18,7 @@ for name in pia ravi; do says 0 'your copies match 20' at $name approve "$id" --
 has said "$(sha256sum <dist/widget-7-1.0-1.noarch.rpm | cut -c1-64)" 'package: widget-7-1.0-1.noarch'
 lacks said WARNING
 
-must ci_job "${sign[@]}" --wait "$limit"
+must ci_job "${sign[@]}" dist/widget-{20..1}-1.0-1.noarch.rpm --wait "$limit"
 rpm_accepts "$work/release.asc" signed/widget-{1..20}-1.0-1.noarch.rpm
 
 # rpmsign sends only the package's header, which the approver's package confirms.

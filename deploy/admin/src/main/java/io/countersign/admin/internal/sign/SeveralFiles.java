@@ -3,6 +3,7 @@ package io.countersign.admin.internal.sign;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.session.OidcSession;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
@@ -11,6 +12,7 @@ import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.Batches;
+import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
 import io.countersign.client.internal.Reply;
@@ -22,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -91,7 +94,26 @@ public final class SeveralFiles {
 
   /** Submits or resumes the requests, waits, and writes each result. */
   public Result sign() throws IOException, InterruptedException {
-    return options.grant().isPresent() ? underGrant() : asBatch();
+    if (options.grant().isPresent()) {
+      return underGrant();
+    }
+    OutputFile first = jobs.get(0).target().signature();
+    List<FileJob> sorted = jobs.stream().sorted(Comparator.comparing(FileJob::name)).toList();
+    if (!(session instanceof OidcSession) || sorted.equals(jobs) || isPendingAsGiven(first)) {
+      return asBatch(first);
+    }
+    // A later CI job finds the batch by its list, and that job's shell may sort names otherwise.
+    Result result = new SeveralFiles(session, key, sorted, options, wait).asBatch(first);
+    return new Result(
+        result.batch(), jobs.stream().map(job -> result.files().get(sorted.indexOf(job))).toList());
+  }
+
+  /** Release 0.4.0 did not sort a job's files. */
+  private boolean isPendingAsGiven(OutputFile first) throws IOException {
+    Optional<Path> file = JobSigning.pendingFile(first);
+    Optional<PendingFile> found =
+        file.isPresent() ? PendingFile.read(file.get()) : Optional.empty();
+    return found.isPresent() && found.get().subject().equals(subject());
   }
 
   private Result underGrant() throws IOException, InterruptedException {
@@ -107,8 +129,8 @@ public final class SeveralFiles {
     return new Result("", results);
   }
 
-  private Result asBatch() throws IOException, InterruptedException {
-    PreparedRequest pending = open();
+  private Result asBatch(OutputFile first) throws IOException, InterruptedException {
+    PreparedRequest pending = open(first);
     List<ToBeSigned> entries = pending.items().stream().map(Prepared::toBeSigned).toList();
     List<Entry> results = new ArrayList<>();
     // Each result is written while later entries are being signed.
@@ -153,8 +175,7 @@ public final class SeveralFiles {
   }
 
   /** The batch's pending file is that of the first output. */
-  private PreparedRequest open() throws IOException, InterruptedException {
-    OutputFile first = jobs.get(0).target().signature();
+  private PreparedRequest open(OutputFile first) throws IOException, InterruptedException {
     boolean resumed = JobSigning.isPending(first);
     for (FileJob job : jobs) {
       job.requireWritable(resumed);
