@@ -1,13 +1,17 @@
 package io.countersign.deploy.cli;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.host.UnitCalls;
+import io.countersign.admin.internal.sign.SignatureTargets;
 import io.countersign.admin.internal.site.ServerUnit;
 import io.countersign.admin.internal.site.SiteHome;
 import io.countersign.admin.internal.site.UnitReport;
 import io.countersign.admin.internal.site.Units;
 import io.countersign.admin.internal.site.UnprivilegedRun;
 import io.countersign.admin.internal.site.UnprivilegedRun.Use;
+import io.countersign.client.FileFormat;
+import io.countersign.client.FormatException;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
@@ -81,7 +85,11 @@ final class RootLine {
     try {
       Optional<SystemPlace> place = place();
       return place.isEmpty() ? Optional.empty() : Optional.of(runAt(place.get()));
-    } catch (IOException | InterruptedException | AdminException | UncheckedIOException e) {
+    } catch (IOException
+        | InterruptedException
+        | AdminException
+        | FormatException
+        | UncheckedIOException e) {
       return Optional.of(FailureHandler.end(e, words));
     }
   }
@@ -222,7 +230,38 @@ final class RootLine {
         }
       }
     }
+    if (name.equals("sign")) {
+      String output = option("--output").orElse("");
+      if (!output.matches("-?")) {
+        String path = run.lend(output, Use.WRITE);
+        lent.put(output, output.endsWith("/") && !path.endsWith("/") ? path + "/" : path);
+      }
+      for (String result : signatures()) {
+        run.expect(result);
+      }
+    }
     return words.stream().map(word -> replaced(word, lent)).toList();
+  }
+
+  /** Returns the results that {@code sign} names after its inputs. */
+  List<String> signatures() {
+    String output = option("--output").orElse("");
+    if (!output.isEmpty() && !output.endsWith("/")) {
+      return List.of();
+    }
+    Optional<FileFormat> format =
+        option("--as")
+            .map(FileFormat::named)
+            .map(
+                one ->
+                    parsed.hasMatchedOption("--binary") ? one.withOption("binary", "true") : one);
+    List<String> files = parsed.matchedPositionalValue(0, List.<String>of());
+    return files.stream()
+        .filter(file -> Files.isRegularFile(Path.of(file)))
+        .map(file -> output.isEmpty() ? file : output + Path.of(file).getFileName())
+        .map(SignatureTargets.naming(format, !output.isEmpty()))
+        .map(OutputFile::derived)
+        .toList();
   }
 
   private static String replaced(String word, Map<String, String> lent) {

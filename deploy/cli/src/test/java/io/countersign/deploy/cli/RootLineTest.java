@@ -2,11 +2,15 @@ package io.countersign.deploy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
@@ -25,6 +29,21 @@ class RootLineTest {
         .contains("COUNTERSIGN_CARD", "COUNTERSIGN_PIN_FILE");
     assertThat(variables("doctor --card a.card --pin-file pin"))
         .containsExactly("COUNTERSIGN_CONNECTION");
+  }
+
+  @Test
+  void knowsWhereSignPutsItsResults(@TempDir Path folder) throws IOException {
+    String file = Files.createFile(folder.resolve("a.rpm")).toString();
+
+    assertThat(signatures("sign", file, "--as", "rpm", "-o", "signed/"))
+        .containsExactly("signed/a.rpm");
+    assertThat(signatures("sign", file, "--as", "openpgp")).containsExactly(file + ".asc");
+    assertThat(signatures("sign", file, "-o", "named")).isEmpty();
+    assertThat(signatures("sign", "--digest", "ab")).isEmpty();
+  }
+
+  private static List<String> signatures(String... words) {
+    return new RootLine(CountersignCommand.commandLine(words).parseArgs(words)).signatures();
   }
 
   private static Set<String> variables(String line) {

@@ -31,13 +31,7 @@ public record SignatureTargets(String output, boolean evidence, boolean force) {
   public List<SignatureOutput> of(
       List<DocumentSource> sources, Optional<FileFormat> format, List<Path> otherInputs)
       throws IOException {
-    UnaryOperator<String> naming = name -> name + ".sig";
-    if (format.isPresent()) {
-      SignatureFormat known = FormatSigning.checked(format.get());
-      naming =
-          name ->
-              isDirectory() && known.embeds() ? name : known.output(name, format.get().options());
-    }
+    UnaryOperator<String> naming = naming(format, isDirectory());
     if (sources.size() > 1) {
       requireSeparateFiles(sources);
     }
@@ -63,6 +57,19 @@ public record SignatureTargets(String output, boolean evidence, boolean force) {
       targets.add(target);
     }
     return targets;
+  }
+
+  /**
+   * Returns the rule from an input's name to its result's.
+   *
+   * @param apart true if results go into a directory of their own
+   */
+  public static UnaryOperator<String> naming(Optional<FileFormat> format, boolean apart) {
+    if (format.isEmpty()) {
+      return name -> name + ".sig";
+    }
+    SignatureFormat known = FormatSigning.checked(format.get());
+    return name -> apart && known.embeds() ? name : known.output(name, format.get().options());
   }
 
   private boolean isDirectory() {

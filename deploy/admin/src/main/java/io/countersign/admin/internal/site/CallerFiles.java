@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.site;
 
+import io.countersign.client.internal.PendingFile;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.internal.PathControl;
 import java.io.Closeable;
@@ -36,6 +37,8 @@ public final class CallerFiles implements Closeable {
   private final Set<Path> folders = new HashSet<>();
   private final Set<Path> inputs = new HashSet<>();
   private final Set<Path> outputs = new HashSet<>();
+  private final Set<Path> results = new HashSet<>();
+  private final Set<Path> pending = new HashSet<>();
 
   /** Takes the test for the names of files that the command writes without being told to. */
   public CallerFiles(Path temporary, String user, Predicate<String> expected) throws IOException {
@@ -98,6 +101,26 @@ public final class CallerFiles implements Closeable {
     return input(original);
   }
 
+  /**
+   * Expects a file that the command names itself, unless it is an input. Replacing it needs force.
+   */
+  public void result(Path original) throws IOException {
+    if (!inputs.contains(original) && !Files.isDirectory(original)) {
+      results.add(original);
+      input(original);
+      pendingFileOf(original);
+    }
+  }
+
+  /** Lets the command keep, resume and remove the request for an output. */
+  public void pendingFileOf(Path output) throws IOException {
+    Path file = Path.of(output + PendingFile.SUFFIX);
+    if (!Files.exists(file, NO_LINKS) || Files.isRegularFile(file, NO_LINKS)) {
+      pending.add(file);
+      input(file);
+    }
+  }
+
   /** Adds the public results of an earlier run, which the command decides whether to replace. */
   public void earlierResults(Path folder) throws IOException {
     for (Path file : entries(folder)) {
@@ -126,11 +149,13 @@ public final class CallerFiles implements Closeable {
    */
   public List<Path> collect(UserPrincipal owner, boolean force) throws IOException {
     List<Path> refused = new ArrayList<>();
-    for (Path copy : takeBack(root)) {
+    List<Path> copies = takeBack(root);
+    for (Path copy : copies) {
       Path original = Path.of("/").resolve(root.relativize(copy));
-      boolean named = outputs.contains(original);
+      boolean named = outputs.contains(original) || pending.contains(original);
       boolean lock = copy.getFileName().toString().matches("\\..*\\.lock");
-      if (lock || Files.isDirectory(copy, NO_LINKS) || (inputs.contains(original) && !named)) {
+      boolean read = inputs.contains(original) && !named && !results.contains(original);
+      if (lock || Files.isDirectory(copy, NO_LINKS) || read) {
         continue;
       }
       boolean plain =
@@ -147,6 +172,14 @@ public final class CallerFiles implements Closeable {
         }
       }
     }
+    for (Path file : pending) {
+      if (refused.isEmpty()
+          && inputs.contains(file)
+          && !copies.contains(copyOf(file))
+          && PathControl.of(file, user) == PathControl.CALLER) {
+        Files.delete(file);
+      }
+    }
     return refused;
   }
 
@@ -154,8 +187,9 @@ public final class CallerFiles implements Closeable {
   private boolean isExpected(Path file) {
     String name = file.getFileName().toString();
     if (!name.startsWith(".")
-        && expected.test(name)
-        && (folders.contains(file.resolveSibling("")) || isBesideItsInput(file))) {
+        && (results.contains(file)
+            || (expected.test(name)
+                && (folders.contains(file.resolveSibling("")) || isBesideItsInput(file))))) {
       return true;
     }
     return outputs.stream()

@@ -85,7 +85,18 @@ public final class UnprivilegedRun implements Closeable {
       return secrets.copy(path).toString();
     }
     Path copy = use == Use.WRITE || !Files.exists(path) ? files.output(path) : files.input(path);
+    if (use == Use.WRITE && !Files.isDirectory(path)) {
+      files.pendingFileOf(path);
+    }
     return absolute || isUsers(here) ? copy.toString() : word;
+  }
+
+  /** As {@link CallerFiles#result}. Call it after the inputs are lent. */
+  public void expect(String word) throws IOException {
+    Path path = here.resolve(word).normalize();
+    if (!isUsers(path)) {
+      files.result(path);
+    }
   }
 
   /** Root opens nothing below a directory in which the user could have put a link. */

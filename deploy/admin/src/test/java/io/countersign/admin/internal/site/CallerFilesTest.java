@@ -70,6 +70,36 @@ class CallerFilesTest {
     assertThat(PathControl.of(Path.of("/dev/stdin"), "nobody")).isEqualTo(PathControl.CALLER);
   }
 
+  @Test
+  void aRequestIsKeptResumedAndRemoved() throws IOException {
+    Path out = caller.resolve("signed");
+    try (CallerFiles files = signingInto(out)) {
+      Files.writeString(
+          Files.createDirectories(Path.of(files.prefix() + out)).resolve("a.rpm.pending"),
+          "request");
+      assertThat(files.collect(Files.getOwner(caller), /* force= */ false)).isEmpty();
+    }
+    try (CallerFiles files = signingInto(out)) {
+      Path copy = Path.of(files.prefix() + out);
+      Files.move(copy.resolve("a.rpm.pending"), copy.resolve("a.rpm"));
+      assertThat(files.collect(Files.getOwner(caller), /* force= */ false)).isEmpty();
+    }
+    try (CallerFiles files = signingInto(out)) {
+      Files.writeString(Path.of(files.prefix() + out, "a.rpm"), "other");
+      Files.writeString(Path.of(files.prefix() + out, "b.rpm"), "other");
+      assertThat(files.collect(Files.getOwner(caller), /* force= */ false)).hasSize(2);
+    }
+    assertThat(out.resolve("a.rpm")).hasContent("request");
+    assertThat(out.resolve("a.rpm.pending")).doesNotExist();
+  }
+
+  private CallerFiles signingInto(Path out) throws IOException {
+    CallerFiles files = new CallerFiles(temporary, "nobody", name -> false);
+    files.output(out);
+    files.result(out.resolve("a.rpm"));
+    return files;
+  }
+
   private static Path shared(Path folder) throws IOException {
     return Files.setPosixFilePermissions(
         Files.createDirectory(folder), PosixFilePermissions.fromString("rwxrwxrwx"));
