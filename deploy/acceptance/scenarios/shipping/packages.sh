@@ -15,7 +15,7 @@ says 6 'copies/widget-7-1.0-1.noarch.rpm is not the document' at pia approve "$i
 lacks said widget-8
 cp dist/widget-7-* copies
 for name in pia ravi; do says 0 'your copies match 20' at $name approve "$id" --document copies --yes; done
-has said "$(sha256sum <dist/widget-7-1.0-1.noarch.rpm | cut -c1-64)" 'package: widget-7-1.0-1.noarch'
+has said "$(sha256sum <dist/widget-7-1.0-1.noarch.rpm | cut -c1-64)" 'package: widget-7' 'version: 1.0-1' 'architecture: noarch'
 lacks said WARNING
 
 must ci_job "${sign[@]}" dist/widget-{20..1}-1.0-1.noarch.rpm --wait "$limit"
