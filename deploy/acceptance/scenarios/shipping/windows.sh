@@ -9,7 +9,8 @@ samples=$root/deploy/admin/src/test/resources/io/countersign/client/internal/for
 cp "$samples"/{app.exe,setup.msi} /usr/i686-w64-mingw32/lib/zlib1.dll .
 files=(app.exe setup.msi zlib1.dll)
 eventually grep -q http:// serve.out
-must cs sign "${files[@]}" --as authenticode --key main --certificate "$work/main.crt" --description Widget \
+# In a process of its own, which has to find Jsign in the tools.
+must "$countersign" sign "${files[@]}" --as authenticode --key main --certificate "$work/main.crt" --description Widget \
   --timestamp-url "$(grep -o 'http://.*' serve.out)" --evidence --output signed/ --wait "$limit"
 lacks said Log4j
 kill "$server"

@@ -40,8 +40,10 @@ public final class CommandServer {
     Locale.setDefault(Locale.ROOT);
     System.setOut(new PrintStream(OUT, true, UTF_8));
     System.setErr(new PrintStream(ERR, true, UTF_8));
+    ClassLoader loader = loader();
+    Thread.currentThread().setContextClassLoader(loader);
     Method command =
-        loader()
+        loader
             .loadClass("io.countersign.deploy.cli.CountersignCommand")
             .getMethod("run", String[].class);
     // The pipe is held open for writing too, so that it does not end with each caller.
