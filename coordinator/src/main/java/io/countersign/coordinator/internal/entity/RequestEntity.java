@@ -396,7 +396,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       return Effect().none();
     }
     List<LogEntry> entries =
-        AuditEntries.of(step.events(), step.stored(), step.progress().mandate(), step.ringRecord());
+        AuditEntries.of(step.events(), step.stored(), step.mandate(), step.ringRecord());
     if (entries.isEmpty()) {
       return store(step, step.events(), then);
     }

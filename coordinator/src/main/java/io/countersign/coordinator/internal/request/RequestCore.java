@@ -133,6 +133,7 @@ public final class RequestCore {
    * @param seen latency samples, to be shared with other requests
    * @param wake latest time for the next {@link RequestInput.Tick}, on the monotonic clock
    * @param ringRecord sequence number of the configuration record that the step saw
+   * @param mandate the batch or grant of a use, also in the step that ends the use
    */
   public record Step(
       RequestState stored,
@@ -144,7 +145,8 @@ public final class RequestCore {
       boolean wantsToAsk,
       List<LatencyEstimator.Sample> seen,
       Optional<Instant> wake,
-      long ringRecord) {
+      long ringRecord,
+      Optional<RequestState> mandate) {
     public Step {
       seen = List.copyOf(seen);
       events = List.copyOf(events);
@@ -196,7 +198,8 @@ public final class RequestCore {
         step.isOpen() && step.wantsToAsk(),
         step.seen(),
         step.isOpen() ? Optional.of(wake(step)) : Optional.empty(),
-        snapshot.sequence());
+        snapshot.sequence(),
+        step.progress().mandate());
   }
 
   private static void take(TransitionBuilder step, RequestInput input) {
