@@ -25,9 +25,12 @@ make_rpms basalt 2
 altered=(cs sign cobalt/widget-1-*.rpm --as rpm --key built -o altered.rpm)
 says '[45]' '' "${altered[@]}" --wait 0
 must ci_job "${release[@]}" --wait "$limit"
+has said 'build of widget-1-1.0-1.noarch.rpm differs'
 must rpm_accepts built.asc signed/*.rpm
 verify=(cs verify signed/widget-2-1.0-1.noarch.rpm --evidence signed/widget-2-1.0-1.noarch.rpm.evidence)
 says 0 'matches the build at agents-basalt' "${verify[@]}" --require rebuilders=2
+has said 'build of widget-1-1.0-1.noarch.rpm differs'
+says 14 'somebody refused' "${verify[@]}" --require refusals=0
 says 14 'rebuilt for amber, basalt' "${verify[@]}" --require rebuilder=cobalt
 for site in amber basalt; do eventually grep -q agent:build-differs "$nodes/agents-$site"/log/log-*.jsonl; done
 soon 5 differs "${altered[@]}" --wait 1
@@ -35,3 +38,16 @@ soon 5 differs "${altered[@]}" --wait 1
 # Its second request has another name than the file.
 must cs sign dist/widget-1-*.rpm --as minisign --key ed --wait "$limit"
 soon 5 'no build confirms' cs sign dist/widget-2-*.rpm --as minisign --key ed --trusted-comment 'any text' --wait 3
+
+# A key that people's cards lock passes to new machines, once its locks include them.
+echo 'version = 1, rules = [ { keys = [ release ], rebuilt = true } ]' >rules.conf
+for site in amber basalt cobalt; do
+  new_cards $site-{1,2}
+  cheapen $site-{1,2}
+  finished member add "$people/$site"-{1,2}.enrol --device $site --node agents-$site --rules rules.conf --accept-enrolments --yes
+  for name in "$site"-{1,2}; do must cs node configure agents-$site --card "$people/$name.card" --pin-file "$people/$name.pin"; done
+done
+await_up {amber,basalt,cobalt}-2
+finished key rebuilders release --yes
+must cs sign dist/widget-1-*.rpm --as rpm --key release -o locked.rpm --wait "$limit"
+must rpm_accepts "$work/release.asc" locked.rpm

@@ -20,7 +20,6 @@ import java.util.stream.IntStream;
  */
 record BuildCheck(
     ApprovalPolicy.VerifiedRequest verified, List<Builds.Wanted> files, String comment) {
-  private static final String DIFFERS = "agent:build-differs";
   private static final long RETRY_MILLIS = 500;
 
   static BuildCheck of(ApprovalPolicy.VerifiedRequest verified) {
@@ -67,12 +66,13 @@ record BuildCheck(
       case COMPARING -> Optional.of(Refusal.busy(found.detail(), RETRY_MILLIS));
       case MISSING ->
           Optional.of(Refusal.of(Refusal.Code.NOT_READY, Rebuilders.MISSING, found.detail()));
-      case DIFFERS -> Optional.of(Refusal.of(Refusal.Code.NOT_AUTHORIZED, DIFFERS, found.detail()));
+      case DIFFERS ->
+          Optional.of(Refusal.of(Refusal.Code.NOT_AUTHORIZED, Rebuilders.DIFFERS, found.detail()));
     };
   }
 
   /** Waiting for a builder is routine, and stays out of the audit log. */
   static boolean isLogged(Refusal objection) {
-    return objection.check().equals(DIFFERS);
+    return objection.check().equals(Rebuilders.DIFFERS);
   }
 }

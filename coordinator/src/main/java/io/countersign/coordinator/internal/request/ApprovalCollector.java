@@ -9,7 +9,6 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
-import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.Refusal;
@@ -58,6 +57,7 @@ public final class ApprovalCollector {
     if (!due.isEmpty()
         && !isSlow(step)
         && !step.stored().isMandate()
+        && !Outvoted.couldBeAmong(step, due)
         && !step.stored().isUnlock()) {
       Optional<Set<String>> few =
           QuorumView.of(step)
@@ -256,7 +256,7 @@ public final class ApprovalCollector {
                     step.health().policyOf(agent.name(), agent.node()),
                     QuorumView.of(step).lastLink(agent.device()),
                     before != null && before.deferred(),
-                    before != null && before.building())));
+                    before == null ? "" : before.check())));
     step.effect(new RequestEffect.ToAgents(agent.node(), question(step, agent)));
   }
 
@@ -278,6 +278,7 @@ public final class ApprovalCollector {
     } else if (message instanceof AgentProtocol.Declined declined) {
       onDeclined(step, node, declined);
     }
+    Outvoted.record(step);
   }
 
   private static void onApproved(
@@ -306,9 +307,29 @@ public final class ApprovalCollector {
       } else if (QuorumView.of(step).extendsChain(approval)) {
         keep(step, approval);
         noteLatency(step, message.agent());
+        forgetDecline(step, message.agent());
       }
     } catch (EvidenceException e) {
       step.note("the approval of " + message.agent() + " does not count: " + e.getMessage());
+    }
+  }
+
+  private static void forgetDecline(TransitionBuilder step, String agent) {
+    TransientState.Ask ask = step.progress().asks().get(agent);
+    if (ask != null && ask.declined().isPresent()) {
+      step.progress(
+          step.progress()
+              .withAsk(
+                  agent,
+                  new TransientState.Ask(
+                      ask.last(),
+                      ask.next(),
+                      ask.tries(),
+                      Optional.empty(),
+                      ask.policy(),
+                      ask.after(),
+                      false,
+                      "")));
     }
   }
 
@@ -371,7 +392,7 @@ public final class ApprovalCollector {
                     ask.policy(),
                     ask.after(),
                     deferred,
-                    busy ? ask.building() : message.refusal().check().equals(Rebuilders.MISSING))));
+                    busy ? ask.check() : message.refusal().check())));
   }
 
   private static Optional<Ring.Agent> agentAt(

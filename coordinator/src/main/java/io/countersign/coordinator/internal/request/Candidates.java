@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +60,8 @@ final class Candidates {
             : Math.max(view.need(name) - view.approvals(name).size(), access.missing());
     for (Ring.Agent agent : agents) {
       TransientState.Ask ask = progress.asks().get(agent.name());
-      boolean declined = ask != null && ask.declined().isPresent() && !ask.building();
+      boolean declined =
+          ask != null && ask.declined().isPresent() && !ask.check().equals(Rebuilders.MISSING);
       boolean there = view.isPerson(agent.name()) || health.canAsk(agent.name(), agent.node());
       boolean helps =
           !view.isQuorate(name) || access.missing() == 0 || access.keepers().contains(agent.name());

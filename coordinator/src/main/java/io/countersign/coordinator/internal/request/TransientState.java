@@ -75,7 +75,7 @@ public record TransientState(
    * @param policy their policy when they were asked; empty if unknown
    * @param after the last link of the chain that they were sent, or empty
    * @param deferred true if their policy left the request to a person
-   * @param building true if they declined only until their site has built the file
+   * @param check the check code with which they last declined, or empty
    */
   record Ask(
       Instant last,
@@ -85,7 +85,7 @@ public record TransientState(
       String policy,
       String after,
       boolean deferred,
-      boolean building) {}
+      String check) {}
 
   /**
    * The failures of one device. It is avoided until it answers a probe and its backoff is over.

@@ -597,6 +597,21 @@ class PeopleTest {
     assertThat(bench.view().canSucceed()).isFalse();
   }
 
+  @Test
+  void aBuildThatStillDiffersBecomesARefusalOnceItIsOutvoted() {
+    bench.submit("parallel");
+    allDecline(Refusal.of(Refusal.Code.NOT_READY, Rebuilders.MISSING, "waits"));
+    allDecline(Refusal.of(Refusal.Code.NOT_AUTHORIZED, Rebuilders.DIFFERS, "differs"));
+    List.of("agent-1-1", "agent-1-2", "agent-2-1").forEach(bench::approve);
+    assertThat(bench.stored.declined()).isEmpty();
+
+    bench.approve("agent-2-2");
+    assertThat(bench.stored.declined().keySet())
+        .isNotEmpty()
+        .allMatch(name -> name.startsWith("agent-3"));
+    assertThat(bench.view().people().declined()).noneMatch(one -> one.agent().equals("agent-1-1"));
+  }
+
   private void allDecline(Refusal why) {
     for (RingRecord.AgentEntry agent : ring.record().agents()) {
       bench.feed(

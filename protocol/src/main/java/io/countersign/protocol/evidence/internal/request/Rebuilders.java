@@ -15,6 +15,9 @@ public final class Rebuilders {
   /** The check code of a machine that waits for its builder. */
   public static final String MISSING = "agent:build-missing";
 
+  /** That of a machine whose build does not confirm the request. */
+  public static final String DIFFERS = "agent:build-differs";
+
   private Rebuilders() {}
 
   /** Returns true if such a rule can allow the kind. Unlocking signs nothing. */
