@@ -48,6 +48,7 @@ for site in amber basalt cobalt; do
   for name in "$site"-{1,2}; do must cs node configure agents-$site --card "$people/$name.card" --pin-file "$people/$name.pin"; done
 done
 await_up {amber,basalt,cobalt}-2
+finished key settings release --no-owner-consent --yes
 finished key rebuilders release --yes
 must cs sign dist/widget-1-*.rpm --as rpm --key release -o locked.rpm --wait "$limit"
 must rpm_accepts "$work/release.asc" locked.rpm
