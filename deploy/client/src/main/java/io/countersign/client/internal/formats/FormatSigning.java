@@ -169,7 +169,8 @@ public final class FormatSigning {
    */
   public void attach(Prepared prepared, Octets signature, Path staged) throws IOException {
     format.attach(input, options.at(time(prepared)), prepared, signature, staged);
-    try {
+    EarlySync sync = new EarlySync(staged);
+    try (sync) {
       // A signed copy holds what was signed, so the input need not be read again.
       verify(format.embeds() ? Optional.empty() : Optional.of(input), staged);
     } catch (FormatException e) {
