@@ -2,6 +2,7 @@
 # A local ring signs what projects ship, and stock verifiers judge the results. Each step needs only the step 'ring'.
 #
 # Machines approve for the keys main, built, tsa and ed, which is Ed25519. Two people approve for release, and their cards lock it.
+# The step 'rebuilders' is last, because it upgrades the ring.
 steps=(
   ring
   packages
@@ -10,7 +11,7 @@ steps=(
   rpm
   windows
   hooks
-  rebuilders # Last, because it upgrades the ring.
+  rebuilders
 )
 people=$work/people
 approvers='pia ravi'

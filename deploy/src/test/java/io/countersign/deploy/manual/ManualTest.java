@@ -25,7 +25,8 @@ class ManualTest {
   private static final Path DOCS = ROOT.resolve("deploy/docs");
 
   /** Types of other projects that the manual names and no source file imports. */
-  private static final Set<String> FOREIGN = Set.of("EventSource", "JacksonMigration");
+  private static final Set<String> FOREIGN =
+      Set.of("MsiDigitalSignatureEx", "SignWith", "EventSource", "JacksonMigration");
 
   @Test
   void everyLinkResolves() throws IOException {
