@@ -260,7 +260,7 @@ class ArchitectureTest {
             evidence.internal.limits evidence.internal.change evidence.internal.access
             evidence.internal.custody evidence.internal.quorum evidence
             internal.record internal.member internal.licence internal.link
-            internal.unlock internal.unwrap internal.backup internal.rehearsal
+            internal.unlock internal.unwrap internal.backup internal.rehearsal internal.subject
             wire guard reshare.internal internal.policy
             internal.node offline ceremony.internal ceremony
             """);

@@ -2,6 +2,7 @@ package io.countersign.coordinator.http;
 
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.internal.request.SubjectMark;
+import io.countersign.coordinator.journal.internal.CaStorageSettings;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -58,7 +59,9 @@ record SubjectAdmission(Asker asker, Ring ring) {
   }
 
   private boolean isMarked() {
-    String journal = asker.system().settings().config().getString("countersign.journal.dir");
+    String journal =
+        CaStorageSettings.of(asker.system().classicSystem())
+            .getOrDefault(CaStorageSettings.JOURNAL_DIR, "");
     return !journal.isEmpty() && Files.exists(SubjectMark.in(Path.of(journal)));
   }
 }
