@@ -42,7 +42,7 @@ must job github ask
 id=$(asked)
 copy=$PWD/artifacts/github-unsigned/app.tar.gz
 mail=yuri@example.org.eml
-eventually grep -q '^Subject: .team. Document: sign .app.tar.gz' $mail
+eventually grep -q '^Subject: .team. Document: sign app.tar.gz' $mail
 has $mail "pipeline says: \"$note\"" 'CI repository: acme/app' 'CI tag: v2.4' "CI commit: $commit"
 WORK=$work LINK=$(grep -o 'https://.*/#/request/.*' $mail) NOTE=$note COMMIT=$commit COPY=$copy COMMENT='Checked the commit' browse team-link
 

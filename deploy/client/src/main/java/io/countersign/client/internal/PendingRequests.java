@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.oidc.JobCall;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
@@ -35,6 +36,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,7 @@ public final class PendingRequests {
   private final Author author;
   private final @Nullable JobTokens job;
   private final Clock clock;
+  private BooleanSupplier takesSubjects;
   private final SecureRandom random = new SecureRandom();
 
   /**
@@ -68,7 +71,7 @@ public final class PendingRequests {
    * @param content the document, unless it is too large to send
    * @param note the requester's reason, or empty
    * @param loseKeys as in {@link SigningRequest}
-   * @param subject only if {@link RingAccess#takesSubjects}
+   * @param subject left out of the request if the ring takes none
    */
   public record Spec(
       String name,
@@ -189,6 +192,7 @@ public final class PendingRequests {
       @Nullable JobTokens job,
       Clock clock) {
     this.job = job;
+    this.takesSubjects = () -> Feature.SUBJECTS.in(ring.formatVersion());
     this.directory = directory;
     this.ring = ring;
     this.requester = requester;
@@ -301,7 +305,10 @@ public final class PendingRequests {
             .withNote(spec.note())
             .withLoseKeys(spec.loseKeys())
             .withSubject(
-                spec.subject().filter(any -> RequestKind.of(request).signsFiles()).orElse(null));
+                spec.subject()
+                    .filter(
+                        any -> RequestKind.of(request).signsFiles() && takesSubjects.getAsBoolean())
+                    .orElse(null));
     return sign(job == null ? noted : JobRequests.bound(noted, job.credential()));
   }
 
@@ -319,6 +326,13 @@ public final class PendingRequests {
     } catch (EvidenceException notUnderThisRecord) {
       return Optional.empty();
     }
+  }
+
+  /** Returns a copy that asks this, and not only the record, whether the ring takes subjects. */
+  public PendingRequests asking(BooleanSupplier taken) {
+    PendingRequests copy = new PendingRequests(directory, ring, requester, author, job, clock);
+    copy.takesSubjects = taken;
+    return copy;
   }
 
   boolean areOfJob() {

@@ -63,7 +63,9 @@ public final class RingAccess implements AutoCloseable {
         (name, address) -> new CoordinatorConnection(name, address, ring, tls, records, clock);
     coordinators = new Coordinators(connections(addresses));
     subjects = new Subjects(ring, coordinators);
-    pending = new PendingRequests(directory.resolve("requests"), ring, requester, identity, clock);
+    pending =
+        new PendingRequests(directory.resolve("requests"), ring, requester, identity, clock)
+            .asking(subjects::areTaken);
   }
 
   /**
@@ -87,7 +89,8 @@ public final class RingAccess implements AutoCloseable {
     coordinators = new Coordinators(connections(addresses));
     subjects = new Subjects(ring, coordinators);
     pending =
-        new PendingRequests(directory.resolve("requests"), ring, requester, identity, job, clock);
+        new PendingRequests(directory.resolve("requests"), ring, requester, identity, job, clock)
+            .asking(subjects::areTaken);
   }
 
   private List<CoordinatorConnection> connections(Map<String, String> addresses) {

@@ -167,7 +167,7 @@ public final class Session implements SigningSession {
   }
 
   public PendingRequests requests() {
-    return keys.requests();
+    return keys.requests().asking(() -> access().takesSubjects());
   }
 
   @Override
