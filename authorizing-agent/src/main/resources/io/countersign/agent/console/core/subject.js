@@ -9,7 +9,7 @@
 export const FILE_PURPOSES = ['document', 'cms', 'jws'];
 
 const TERMS = ', (?<time>\\d{4}-[-0-9T:]{14}Z), key (?<fingerprint>[0-9A-F]{40})';
-/** What each format adds to a file's name. The name of a batch ends with that of its first entry, and dots. */
+/** The suffix of each format's request names. The name of a batch ends with that of its first entry, and dots. */
 const SUFFIXES = Object.entries({
   openpgp: `OpenPGP signature${TERMS}`, 'openpgp-clear': `OpenPGP cleartext signature${TERMS}`, rpm: `RPM signature${TERMS}`,
   sshsig: 'SSH signature', sigstore: 'sigstore bundle', minisign: 'minisign', dsse: 'DSSE', authenticode: 'Authenticode: (?<description>.+)',

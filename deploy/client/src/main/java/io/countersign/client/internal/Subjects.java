@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a ring takes subjects, and the form in which an item is sent either way. Thread-safe. */
+/** Sends an item with its subject only if the ring accepts subjects. Thread-safe. */
 final class Subjects {
   /** Other formats keep their requests' names, which existing rules of machines may match. */
   private static final Set<String> NAMED_AS_FILE = Set.of("rpm", "authenticode", "dsse", "cosign");

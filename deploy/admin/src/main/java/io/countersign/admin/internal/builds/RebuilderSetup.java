@@ -22,7 +22,7 @@ import java.util.Optional;
 
 /** Gives an approvers' node the directory of its site's builds. A repetition keeps its cards. */
 public record RebuilderSetup(RingHome here, String node) {
-  /** What the systemd unit hides from a node. */
+  /** Directories that the systemd unit hides from a node. */
   private static final List<String> HIDDEN =
       List.of(
           "/home",

@@ -30,7 +30,7 @@ public record MachineOffer(int v, String site, List<String> enrolments) {
   private static final String CHECK = "join";
   private static final int MAX_CHARS = 256 * 1024;
 
-  /** What the machines check before they approve. */
+  /** The machines' checks before an approval. */
   public enum Duty {
     VALIDATOR("acme", "ca acme validator"),
     REBUILDER("build", "node configure --builds");

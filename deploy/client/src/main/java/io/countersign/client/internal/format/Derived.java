@@ -5,7 +5,7 @@ import io.countersign.client.internal.Prepared;
 import java.util.Map;
 
 /**
- * What a format makes from a file.
+ * The bytes to sign and the parameters that a format derives from a file.
  *
  * @param parameters those that went into the bytes, and facts that were read from the file. A true
  *     subject has exactly these

@@ -18,7 +18,7 @@ import java.security.PublicKey;
 import java.util.Optional;
 
 /**
- * Whether a file bears out a request's subject, which is only the requester's claim until then. The
+ * The result of checking a file against a request's subject, which is the requester's claim. The
  * file's name is never confirmed.
  *
  * @param detail a printable clause in which "it" is the file
