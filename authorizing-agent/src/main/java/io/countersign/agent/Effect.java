@@ -21,9 +21,14 @@ sealed interface Effect {
    */
   record SignWithCard(Octets request, Approval approval, Optional<String> after, String comment)
       implements Effect {
+    /** Asks for an approval without a comment. */
+    public SignWithCard(Octets request, Approval approval, Optional<String> after) {
+      this(request, approval, after, "");
+    }
+
     /** Asks for an approval of version 1. */
     public SignWithCard(Octets request, Approval approval) {
-      this(request, approval, Optional.empty(), "");
+      this(request, approval, Optional.empty());
     }
   }
 
