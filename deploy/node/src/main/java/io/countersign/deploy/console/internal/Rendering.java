@@ -1,7 +1,6 @@
 package io.countersign.deploy.console.internal;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import org.jspecify.annotations.Nullable;
 import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.deploy.review.internal.Change;
 import io.countersign.deploy.review.internal.CsrComparison;
@@ -37,6 +36,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Describes documents, records and evidence to a signed-in page, with the code that the terminal
@@ -71,7 +71,8 @@ record Rendering(VerifiedRecords records, int maxBytes) {
       long size,
       boolean documentChecked,
       List<String> lines,
-      EvidenceView evidence, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EvidenceSignature signature) {}
+      EvidenceView evidence,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable EvidenceSignature signature) {}
 
   private record Bad(boolean good, String check, String detail) {}
 
@@ -164,7 +165,10 @@ record Rendering(VerifiedRecords records, int maxBytes) {
         report = EvidenceCheck.reportUnder(file, then, subject, signature);
         EvidenceLimits.require(then, report, document.flatMap(one -> one.optionalBytes("content")));
       }
-      Optional<EvidenceSignature> released = posted.flag("withSignature") ? EvidenceSignature.of(TrustAnchor.of(pin).verify(file.records()), report.findings()) : Optional.empty();
+      Optional<EvidenceSignature> released =
+          posted.flag("withSignature")
+              ? EvidenceSignature.of(TrustAnchor.of(pin).verify(file.records()), report.findings())
+              : Optional.empty();
       return Reply.json(
           new Good(
               true,
@@ -172,7 +176,8 @@ record Rendering(VerifiedRecords records, int maxBytes) {
               asked.size(),
               document.isPresent(),
               EvidenceText.lines(report),
-              EvidenceView.of(report), released.orElse(null)));
+              EvidenceView.of(report),
+              released.orElse(null)));
     } catch (EvidenceException e) {
       return Reply.json(new Bad(false, e.check(), String.valueOf(e.getMessage())));
     } catch (CheckFailed e) {
