@@ -192,7 +192,7 @@
         <version>3.18.0</version>
       </dependency>
       <dependency>
-        <!-- Only its writers of PE and MSI files, on this build's Bouncy Castle. -->
+        <!-- Only its writer of MSI files, on this build's Bouncy Castle. -->
         <groupId>net.jsign</groupId>
         <artifactId>jsign-core</artifactId>
         <version>7.4</version>
