@@ -13,7 +13,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a request of any release says about its file: its subject, or else what its name holds. All
+ * The file that a request of any release identifies: its subject, or else what its name holds. All
  * of it is the requester's claim.
  *
  * @param size in bytes, or -1 if unknown

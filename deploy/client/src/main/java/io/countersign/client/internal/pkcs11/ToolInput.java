@@ -9,7 +9,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /**
- * What a tool sends, read ahead in another thread. Only a read shows that the tool has gone, and
+ * The tool's stream, read ahead in another thread. Only a read shows that the tool has gone, and
  * the thread that answers it may be waiting for approvers.
  */
 final class ToolInput extends InputStream {

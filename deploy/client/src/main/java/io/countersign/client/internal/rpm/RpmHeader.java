@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the signed header of a package says.
+ * The fields of a package's signed header.
  *
  * @param version {@code [EPOCH:]VERSION-RELEASE}
  * @param architecture {@code src} for a source package

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What a request says of the file behind its signed bytes, and how far a copy has confirmed that.
+ * A request's claim about the file behind its bytes, and how far a copy has confirmed that.
  *
  * @param match present if the signature would cover the approver's copy
  */
