@@ -10,7 +10,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
@@ -71,8 +70,14 @@ public final class WebClient {
     this.pool = new Pool(this.builder.build());
   }
 
-  private synchronized void renewIfSilent(Pool used, @Nullable Throwable failure) {
-    if (pool == used && used.answered && isSilence(failure)) {
+  private void renewIfSilent(Pool used, Throwable failure) {
+    if (isSilence(failure)) {
+      renew(used);
+    }
+  }
+
+  private synchronized void renew(Pool used) {
+    if (pool == used && used.answered) {
       pool = new Pool(builder.build());
     }
   }
@@ -80,7 +85,6 @@ public final class WebClient {
   private static boolean isSilence(@Nullable Throwable failure) {
     return failure instanceof HttpTimeoutException
         || failure instanceof TimeoutException
-        || failure instanceof CancellationException
         || (failure != null && isSilence(failure.getCause()));
   }
 
@@ -153,11 +157,40 @@ public final class WebClient {
                       throw new CompletionException(e);
                     }
                   });
-      var unused = call.whenComplete((response, failure) -> renewIfSilent(used, failure));
-      return call;
+      return watched(call, used);
     } catch (IOException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /**
+   * Renews the connections before the caller learns of the silence. Java's own future would not do:
+   * once cancelled, it may fail on another thread first, and with any exception.
+   */
+  private <T> CompletableFuture<T> watched(CompletableFuture<T> call, Pool used) {
+    CompletableFuture<T> result =
+        new CompletableFuture<>() {
+          @Override
+          public boolean cancel(boolean interrupt) {
+            boolean cancelled = super.cancel(interrupt);
+            if (cancelled) {
+              renew(used);
+              call.cancel(interrupt);
+            }
+            return cancelled;
+          }
+        };
+    var unused =
+        call.whenComplete(
+            (response, failure) -> {
+              if (failure == null) {
+                result.complete(response);
+              } else {
+                renewIfSilent(used, failure);
+                result.completeExceptionally(failure);
+              }
+            });
+    return result;
   }
 
   /**
