@@ -25,6 +25,7 @@ import java.security.spec.KeySpec;
 import java.security.spec.RSAPublicKeySpec;
 import java.security.spec.X509EncodedKeySpec;
 import java.text.ParseException;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -58,7 +59,12 @@ public final class PublicKeyFile {
    * @throws AdminException if the file holds no such public key
    */
   public static PublicKey read(Path file) throws IOException {
-    byte[] bytes = TextFile.bytes(file, MAX_BYTES);
+    return read(file, TextFile.bytes(file, MAX_BYTES));
+  }
+
+  /** As the other overload, for content that has been read. */
+  public static PublicKey read(Path file, byte[] content) {
+    byte[] bytes = Arrays.copyOf(content, Math.min(content.length, MAX_BYTES + 1));
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
     try {
       KeyFactory rsa = KeyFactory.getInstance("RSA");

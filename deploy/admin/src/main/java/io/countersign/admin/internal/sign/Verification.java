@@ -14,7 +14,10 @@ import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.client.internal.formats.SubjectCheck;
+import io.countersign.client.internal.openpgp.Keyring;
+import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.deploy.client.Document;
+import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.review.internal.EvidenceLimits;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -35,6 +38,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 /** The offline check of one signature, whose format, scheme and hash function are detected. */
 public final class Verification {
   private static final String NAMESPACE = "namespace";
+  private static final int MAX_KEYRING = 64 * 1024 * 1024;
 
   private final String file;
   private final Path signatureFile;
@@ -53,6 +58,8 @@ public final class Verification {
   private final Demands demands;
 
   /** Read only once, because the file may be a pipe. */
+  private byte @Nullable [] keyFile;
+
   private @Nullable PublicKey givenKey;
 
   /** The source of the trust anchor. Only evidence needs it. */
@@ -161,6 +168,7 @@ public final class Verification {
    */
   private Optional<PlainSignature> bareSignature() throws IOException {
     return Files.isRegularFile(signatureFile)
+            && !hasKeyring()
             && Files.size(signatureFile) == signatureLength()
             && !file.equals("-")
             && Files.isRegularFile(Path.of(file))
@@ -169,9 +177,33 @@ public final class Verification {
         : Optional.empty();
   }
 
+  private byte[] keyFile() throws IOException {
+    if (keyFile == null) {
+      keyFile = TextFile.bytes(publicKey, MAX_KEYRING);
+    }
+    return keyFile;
+  }
+
+  private boolean hasKeyring() throws IOException {
+    return Keyring.recognises(keyFile());
+  }
+
+  private Result withKeyring(FormatVerifier verifier, Optional<Path> document) throws IOException {
+    if (keyFile().length > MAX_KEYRING) {
+      throw new AdminException(
+          Reason.LOCAL, publicKey + " has over 64 MiB: export only the signer's key");
+    }
+    Keyring.Verdict verdict =
+        new Keyring(OpenPgpCertificate.readAll(keyFile()))
+            .verify(verifier.format(), document, verifier.signature(), Instant.now());
+    return verdict.lapsed()
+        ? failed(new VerificationException(Kind.EXPIRED, verdict.sentence()))
+        : new Result(verdict.sentence(), Optional.empty());
+  }
+
   private PublicKey givenKey() throws IOException {
     if (givenKey == null) {
-      givenKey = PublicKeyFile.read(publicKey);
+      givenKey = PublicKeyFile.read(publicKey, keyFile());
     }
     return givenKey;
   }
@@ -193,6 +225,9 @@ public final class Verification {
         EvidenceFile given = EvidenceFiles.read(evidence);
         FormatEvidence found = FormatEvidence.check(verifier, document, given, pin, parameters);
         return judged(found.sentence(), given, found.report(), found.subject());
+      }
+      if (Keyring.verifies(verifier.format()) && hasKeyring()) {
+        return withKeyring(verifier, document);
       }
       return new Result(verifier.verify(document, givenKey(), parameters), Optional.empty());
     } catch (FormatException e) {

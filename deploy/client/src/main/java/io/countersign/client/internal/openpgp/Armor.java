@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Collectors;
 import org.bouncycastle.bcpg.ArmoredInputStream;
 import org.bouncycastle.bcpg.ArmoredOutputStream;
@@ -59,6 +61,25 @@ final class Armor {
       return -1;
     }
     return (file[0] & 0x40) == 0 ? (file[0] & 0x3f) >> 2 : file[0] & 0x3f;
+  }
+
+  /** Returns a binary file, or the packets of each block with that header in a text. */
+  static List<byte[]> blocks(byte[] file, String header) throws IOException {
+    if (isBinary(file) || firstTag(file) == PacketTags.SECRET_KEY) {
+      return List.of(file);
+    }
+    String[] pieces =
+        new String(file, StandardCharsets.ISO_8859_1).split("(?m)^[ \\t]*" + header, -1);
+    List<byte[]> all = new ArrayList<>();
+    for (int i = 1; i < pieces.length; i++) {
+      int end = pieces[i].indexOf("-----END ");
+      if (end < 0) {
+        throw new IOException("the armor has no end");
+      }
+      String block = header + pieces[i].substring(0, end) + header.replace("BEGIN", "END");
+      all.add(packets(block.getBytes(StandardCharsets.ISO_8859_1), header).readAllBytes());
+    }
+    return all;
   }
 
   private static boolean isBinary(byte[] file) {

@@ -17,9 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
-import java.security.PublicKey;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -103,16 +101,14 @@ public final class ClearSignedFormat extends DocumentSignature {
   }
 
   @Override
-  public String verify(
-      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
+  String verify(Optional<Path> document, Path signature, Signatures.Verifier verifier)
       throws IOException {
     // The signature follows the text but says how to hash it, so the file is read twice.
     byte[] block = split(signature, OutputStream.nullOutputStream());
     MessageDigest signed = DocumentDigests.digest("SHA-256");
     String details =
-        Signatures.verify(
-            Signatures.madeBy(key, block),
-            key,
+        verifier.verify(
+            Signatures.require(block),
             out -> {
               signed.reset();
               split(signature, new DigestOutputStream(out, signed));

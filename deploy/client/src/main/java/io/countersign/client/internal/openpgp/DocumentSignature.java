@@ -27,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.security.PublicKey;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
@@ -68,6 +69,17 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
   /** Writes the data that a signature file is for, and returns its signatures. */
   abstract List<PGPSignature> read(Optional<Path> document, Path signature, OutputStream data)
       throws IOException;
+
+  /** Checks the file's form, and leaves its signatures to the verifier. */
+  abstract String verify(Optional<Path> document, Path signature, Signatures.Verifier verifier)
+      throws IOException;
+
+  @Override
+  public String verify(
+      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
+      throws IOException {
+    return verify(document, signature, (all, data) -> Signatures.verify(all, key, data));
+  }
 
   @Override
   public List<Signed> signed(Optional<Path> document, Path signature) throws IOException {

@@ -11,7 +11,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.PublicKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,13 +86,11 @@ public final class OpenPgpFormat extends DocumentSignature implements FromDigest
   }
 
   @Override
-  public String verify(
-      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
+  String verify(Optional<Path> document, Path signature, Signatures.Verifier verifier)
       throws IOException {
     Path signed = DetachedSignatures.require(document);
-    List<PGPSignature> found = Signatures.madeBy(key, DetachedSignatures.read(signature));
-    return "good OpenPGP signature "
-        + Signatures.verify(found, key, out -> Files.copy(signed, out));
+    List<PGPSignature> found = Signatures.require(DetachedSignatures.read(signature));
+    return "good OpenPGP signature " + verifier.verify(found, out -> Files.copy(signed, out));
   }
 
   @Override

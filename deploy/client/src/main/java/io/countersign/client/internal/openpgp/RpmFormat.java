@@ -20,7 +20,6 @@ import java.nio.channels.WritableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -136,8 +135,7 @@ public final class RpmFormat extends DocumentSignature {
   }
 
   @Override
-  public String verify(
-      Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
+  String verify(Optional<Path> document, Path signature, Signatures.Verifier verifier)
       throws IOException {
     RpmPackage signed;
     byte[] packets;
@@ -157,7 +155,7 @@ public final class RpmFormat extends DocumentSignature {
     }
     // A text signature would hold for other headers too.
     List<PGPSignature> found =
-        Signatures.madeBy(key, packets).stream()
+        Signatures.require(packets).stream()
             .filter(one -> one.getSignatureType() == PGPSignature.BINARY_DOCUMENT)
             .toList();
     if (found.isEmpty()) {
@@ -165,8 +163,7 @@ public final class RpmFormat extends DocumentSignature {
     }
     return "good RPM signature of %s %s"
         .formatted(
-            signed.fields().label(),
-            Signatures.verify(found, key, out -> out.write(signed.header())));
+            signed.fields().label(), verifier.verify(found, out -> out.write(signed.header())));
   }
 
   /** Also knows a header that rpmsign passes to {@code sign --as openpgp}. */

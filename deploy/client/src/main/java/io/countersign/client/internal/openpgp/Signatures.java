@@ -4,7 +4,7 @@ import static io.countersign.client.internal.format.DetachedSignatures.bad;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.format.DetachedSignatures;
-import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -12,12 +12,15 @@ import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.bouncycastle.bcpg.BCPGInputStream;
 import org.bouncycastle.bcpg.PublicKeyAlgorithmTags;
 import org.bouncycastle.bcpg.SignaturePacket;
 import org.bouncycastle.bcpg.SignatureSubpacketTags;
+import org.bouncycastle.bcpg.sig.IssuerFingerprint;
 import org.bouncycastle.openpgp.PGPException;
 import org.bouncycastle.openpgp.PGPPublicKey;
 import org.bouncycastle.openpgp.PGPSignature;
@@ -42,6 +45,11 @@ final class Signatures {
     void writeTo(OutputStream out) throws IOException;
   }
 
+  /** Judges a file's signatures, and returns the details of those that hold. */
+  interface Verifier {
+    String verify(List<PGPSignature> signatures, Data data) throws IOException;
+  }
+
   private Signatures() {}
 
   /** Returns the signatures in a file, or none if it holds anything else or is damaged. */
@@ -58,83 +66,115 @@ final class Signatures {
     }
   }
 
-  /**
-   * Returns the signatures in a file that the key may have made. The issuer's fingerprint cannot
-   * tell, because it covers a creation time that a bare key lacks. An Ed25519 signature does not
-   * show its key, so all of them are tried.
-   */
-  static List<PGPSignature> madeBy(PublicKey key, byte[] file) {
+  /** As {@link #parse}, but a file without signatures is a failure. */
+  static List<PGPSignature> require(byte[] file) {
     List<PGPSignature> all = parse(file);
     if (all.isEmpty()) {
       throw bad("the OpenPGP signature is damaged or cut");
     }
-    List<PGPSignature> own = new ArrayList<>();
+    return all;
+  }
+
+  /** Returns true if it names the key as its issuer: by fingerprint, or without one by key ID. */
+  static boolean names(PGPSignature signature, PGPPublicKey key) {
+    IssuerFingerprint issuer =
+        signature.hasSubpackets() ? signature.getHashedSubPackets().getIssuerFingerprint() : null;
+    return issuer == null
+        ? signature.getKeyID() == key.getKeyID()
+        : Arrays.equals(issuer.getFingerprint(), key.getFingerprint());
+  }
+
+  /** Returns true if the key made it, of whatever document. */
+  static boolean isMadeBy(RSAPublicKey key, PGPSignature signature) {
     try {
-      for (PGPSignature one : all) {
-        if (key instanceof RSAPublicKey rsa
-            ? one.getKeyAlgorithm() == PublicKeyAlgorithmTags.RSA_GENERAL
-                && DetachedSignatures.isMadeBy(rsa, one.getSignature())
-            : one.getKeyAlgorithm() == PublicKeyAlgorithmTags.EDDSA_LEGACY) {
-          own.add(one);
-        }
-      }
+      return signature.getKeyAlgorithm() == PublicKeyAlgorithmTags.RSA_GENERAL
+          && DetachedSignatures.isMadeBy(key, signature.getSignature());
     } catch (PGPException e) {
       throw bad("the OpenPGP signature is damaged");
     }
-    if (!own.isEmpty()) {
-      return switch (KeyType.of(key)) {
-        case RSA -> own.subList(0, 1);
-        case ED25519 -> own;
-      };
-    }
-    throw new FormatException(
-        FormatException.Kind.WRONG_KEY,
-        "the signature was not made with this key: it names the key ID %016X"
-            .formatted(all.get(0).getKeyID()));
   }
 
-  /** Finds a valid one, and returns its algorithm and time for the user. */
-  static String verify(List<PGPSignature> signatures, PublicKey key, Data data) throws IOException {
-    try {
-      return verify(signatures.get(0), key, data);
-    } catch (FormatException e) {
-      if (signatures.size() == 1) {
-        throw e;
+  /** Returns when the signature itself expires, or {@link Instant#MAX}. */
+  static Instant end(PGPSignature signature) {
+    long lifetime = signature.getHashedSubPackets().getSignatureExpirationTime();
+    return lifetime == 0
+        ? Instant.MAX
+        : signature.getCreationTime().toInstant().plusSeconds(lifetime);
+  }
+
+  /** Verifies under a bare key. That has no fingerprint, so the named issuer is not checked. */
+  static String verify(List<PGPSignature> all, PublicKey key, Data data) throws IOException {
+    Stream<PGPSignature> own =
+        key instanceof RSAPublicKey rsa
+            ? all.stream().filter(one -> isMadeBy(rsa, one)).limit(1)
+            : all.stream()
+                .filter(one -> one.getKeyAlgorithm() == PublicKeyAlgorithmTags.EDDSA_LEGACY);
+    FormatException failure =
+        new FormatException(
+            FormatException.Kind.WRONG_KEY,
+            "the signature was not made with this key: it names the key ID %016X"
+                .formatted(all.get(0).getKeyID()));
+    for (PGPSignature one : own.toList()) {
+      try {
+        return verify(
+            one,
+            new PGPPublicKey(
+                new OpenPgpKey(key, Instant.EPOCH).packet(), new JcaKeyFingerprintCalculator()),
+            data,
+            Instant.now());
+      } catch (PGPException e) {
+        throw new IllegalStateException("every JDK has SHA-1", e);
+      } catch (FormatException e) {
+        failure = e;
       }
-      return verify(signatures.subList(1, signatures.size()), key, data);
     }
+    throw failure;
   }
 
-  private static String verify(PGPSignature signature, PublicKey key, Data data)
+  /** Returns the algorithm and the time of a valid signature, in parentheses. */
+  static String verify(PGPSignature signature, PGPPublicKey key, Data data, Instant now)
       throws IOException {
     SignatureAlgorithm algorithm =
         Trailer.algorithm(signature.getHashAlgorithm())
             .orElseThrow(() -> bad("its hash function is not SHA-256, SHA-384 or SHA-512"));
     requireUnderstood(signature);
+    boolean rsa = key.getAlgorithm() == PublicKeyAlgorithmTags.RSA_GENERAL;
     try {
       signature.init(
-          switch (KeyType.of(key)) {
-            case RSA -> new JcaPGPContentVerifierBuilderProvider();
-            case ED25519 -> new BcPGPContentVerifierBuilderProvider();
-          },
-          new PGPPublicKey(
-              new OpenPgpKey(key, Instant.EPOCH).packet(), new JcaKeyFingerprintCalculator()));
-      data.writeTo(updating(signature));
-      if (!signature.verify()) {
-        throw switch (KeyType.of(key)) {
-          case RSA -> DetachedSignatures.changed();
-          case ED25519 -> bad("the document or the signature was changed, or another key made it");
+          rsa
+              ? new JcaPGPContentVerifierBuilderProvider()
+              : new BcPGPContentVerifierBuilderProvider(),
+          key);
+    } catch (PGPException | RuntimeException e) {
+      throw bad("the OpenPGP signature cannot be checked: " + Printable.cause(e));
+    }
+    data.writeTo(updating(signature));
+    if (!holds(signature)) {
+      throw rsa
+          ? DetachedSignatures.changed()
+          : bad("the document or the signature was changed, or another key made it");
+    }
+    if (end(signature).isBefore(now)) {
+      throw bad("it expired at " + end(signature));
+    }
+    String label =
+        switch (key.getAlgorithm()) {
+          case PublicKeyAlgorithmTags.RSA_GENERAL -> algorithm.label();
+          case PublicKeyAlgorithmTags.EDDSA_LEGACY, PublicKeyAlgorithmTags.Ed25519 ->
+              SignatureAlgorithm.ED25519.label();
+          case PublicKeyAlgorithmTags.ECDSA -> "ECDSA";
+          case PublicKeyAlgorithmTags.DSA -> "DSA";
+          default -> "algorithm " + key.getAlgorithm();
         };
-      }
-    } catch (PGPException e) {
-      throw bad("the OpenPGP signature cannot be checked: " + e.getMessage());
+    return "(%s, made at %s)".formatted(label, signature.getCreationTime().toInstant());
+  }
+
+  private static boolean holds(PGPSignature signature) {
+    try {
+      return signature.verify();
+    } catch (PGPException | RuntimeException malformed) {
+      return false;
     }
-    Instant made = signature.getCreationTime().toInstant();
-    long lifetime = signature.getHashedSubPackets().getSignatureExpirationTime();
-    if (lifetime != 0 && made.plusSeconds(lifetime).isBefore(Instant.now())) {
-      throw bad("it expired at " + made.plusSeconds(lifetime));
-    }
-    return "(%s, made at %s)".formatted(KeyType.of(key).inPlaceOf(algorithm).label(), made);
   }
 
   private static void requireUnderstood(PGPSignature signature) {

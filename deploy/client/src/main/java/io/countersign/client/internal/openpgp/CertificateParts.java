@@ -1,0 +1,125 @@
+package io.countersign.client.internal.openpgp;
+
+import io.countersign.client.FormatException;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.bouncycastle.bcpg.PacketTags;
+import org.bouncycastle.openpgp.PGPPublicKey;
+import org.bouncycastle.openpgp.PGPSignature;
+
+/** A primary key, its user ids and its subkeys, each with only the signatures that verify. */
+final class CertificateParts {
+  private final KeyPacket first;
+  private final PGPPublicKey primary;
+
+  /** A signature is filed under its signed fields, so that altered copies do not add up. */
+  private final Map<KeyPacket, Map<Octets, PGPSignature>> signed = new LinkedHashMap<>();
+
+  private CertificateParts(KeyPacket first) {
+    this.first = first;
+    this.primary = first.key().orElseThrow();
+    signed.put(first, new LinkedHashMap<>());
+  }
+
+  /** Joins the copies of each key, and skips keys that cannot be read. */
+  static List<CertificateParts> of(List<KeyPacket> packets) {
+    Map<KeyPacket, CertificateParts> all = new LinkedHashMap<>();
+    List<PGPSignature> revocations = new ArrayList<>();
+    CertificateParts current = null;
+    KeyPacket part = null;
+    for (KeyPacket packet : packets) {
+      switch (packet.tag()) {
+        case PacketTags.PUBLIC_KEY -> {
+          current =
+              packet.key().isPresent() ? all.computeIfAbsent(packet, CertificateParts::new) : null;
+          part = packet;
+        }
+        case PacketTags.USER_ID, PacketTags.USER_ATTRIBUTE, PacketTags.PUBLIC_SUBKEY ->
+            part = packet;
+        default -> {}
+      }
+      PGPSignature one = packet.signature().orElse(null);
+      if (one != null && one.getSignatureType() == PGPSignature.KEY_REVOCATION) {
+        revocations.add(one);
+      } else if (one != null && current != null && part != null) {
+        current.offer(part, one, current.primary);
+      }
+    }
+    all.values().forEach(one -> one.revoke(revocations, all.values()));
+    return List.copyOf(all.values());
+  }
+
+  private void revoke(List<PGPSignature> revocations, Collection<CertificateParts> known) {
+    List<PGPSignature> direct = signatures(first);
+    for (CertificateParts other : known) {
+      if (other.first.equals(first)
+          || direct.stream().anyMatch(one -> SelfSignatures.designates(one, other.primary))) {
+        revocations.forEach(one -> offer(first, one, other.primary));
+      }
+    }
+  }
+
+  private void offer(KeyPacket part, PGPSignature one, PGPPublicKey signer) {
+    if (SelfSignatures.holds(one, signer, primary, part)) {
+      add(part, one);
+    }
+  }
+
+  private void add(KeyPacket part, PGPSignature one) {
+    signed
+        .computeIfAbsent(part, added -> new LinkedHashMap<>())
+        .merge(
+            Octets.of(one.getSignatureTrailer()),
+            one,
+            (kept, copy) -> !isAgreed(part, kept) && isAgreed(part, copy) ? copy : kept);
+  }
+
+  /** Returns true if the part is a subkey, and the binding has its back-signature. */
+  boolean isAgreed(KeyPacket part, PGPSignature binding) {
+    return part.key()
+        .filter(key -> SelfSignatures.hasBackSignature(binding, primary, key))
+        .isPresent();
+  }
+
+  CertificateParts union(CertificateParts other) {
+    if (!other.first.equals(first)) {
+      throw new FormatException("these are two different OpenPGP keys: export only one");
+    }
+    CertificateParts both = new CertificateParts(first);
+    for (CertificateParts source : List.of(this, other)) {
+      source.signed.forEach((part, all) -> all.values().forEach(one -> both.add(part, one)));
+    }
+    return both;
+  }
+
+  List<KeyPacket> parts(int tag) {
+    return signed.keySet().stream().filter(part -> part.tag() == tag).toList();
+  }
+
+  /** Returns a part's signatures from the oldest to the newest. */
+  List<PGPSignature> signatures(KeyPacket part) {
+    return signed.getOrDefault(part, Map.of()).values().stream()
+        .sorted(Comparator.comparing(PGPSignature::getCreationTime))
+        .toList();
+  }
+
+  byte[] encoded() throws IOException {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    for (int tag : List.of(PacketTags.PUBLIC_KEY, PacketTags.USER_ID, PacketTags.PUBLIC_SUBKEY)) {
+      for (KeyPacket part : parts(tag)) {
+        out.write(part.encoded());
+        for (PGPSignature one : signatures(part)) {
+          one.encode(out);
+        }
+      }
+    }
+    return out.toByteArray();
+  }
+}

@@ -1,0 +1,291 @@
+package io.countersign.client.internal.openpgp;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.protocol.internal.text.Printable;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PublicKey;
+import java.security.spec.KeySpec;
+import java.security.spec.RSAPublicKeySpec;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.bouncycastle.bcpg.PacketTags;
+import org.bouncycastle.bcpg.PublicSubkeyPacket;
+import org.bouncycastle.bcpg.SignatureSubpacketTags;
+import org.bouncycastle.bcpg.sig.KeyFlags;
+import org.bouncycastle.bcpg.sig.RevocationReason;
+import org.bouncycastle.bcpg.sig.RevocationReasonTags;
+import org.bouncycastle.openpgp.PGPPublicKey;
+import org.bouncycastle.openpgp.PGPPublicKeyRing;
+import org.bouncycastle.openpgp.PGPSignature;
+import org.bouncycastle.openpgp.operator.bc.BcKeyFingerprintCalculator;
+
+/** A version 4 primary key of any algorithm, with what its verified self-signatures say. */
+public final class OpenPgpCertificate {
+  private final CertificateParts parts;
+  private final byte[] encoded;
+  private final PGPPublicKeyRing ring;
+  private final List<UserId> userIds = new ArrayList<>();
+  private final List<Key> keys = new ArrayList<>();
+
+  /** The text is untrusted. */
+  public record UserId(String text, Octets raw, PGPSignature certification) {}
+
+  /** The reason is a code of RFC 9580, section 5.2.3.31. */
+  public record Revocation(Instant time, int reason, String text) {
+    private static Revocation of(PGPSignature signature) {
+      Instant time = signature.getCreationTime().toInstant();
+      RevocationReason given = signature.getHashedSubPackets().getRevocationReason();
+      return given == null
+          ? new Revocation(time, 0, "")
+          : new Revocation(time, given.getRevocationReason(), given.getRevocationDescription());
+    }
+
+    /** Returns the reason and the text, printable. */
+    public String words() {
+      String why =
+          switch (reason) {
+            case RevocationReasonTags.KEY_SUPERSEDED -> "superseded";
+            case RevocationReasonTags.KEY_COMPROMISED -> "compromised";
+            case RevocationReasonTags.KEY_RETIRED -> "retired";
+            default -> "no reason given";
+          };
+      return text.isEmpty() ? why : why + ": " + Printable.of(text);
+    }
+  }
+
+  /**
+   * The primary key or a subkey. A subkey expires and is revoked with its primary key too.
+   *
+   * @param binding its newest self-signature
+   * @param signs true if its flags let it sign documents, and a subkey has its back-signature
+   */
+  public record Key(
+      PGPPublicKey packet,
+      Optional<PGPSignature> binding,
+      boolean signs,
+      Optional<Instant> expires,
+      Optional<Revocation> revocation) {
+    public String fingerprint() {
+      return OpenPgpKey.text(Octets.of(packet.getFingerprint()));
+    }
+
+    public Instant created() {
+      return packet.getCreationTime().toInstant();
+    }
+
+    public boolean isPrimary() {
+      return !(packet.getPublicKeyPacket() instanceof PublicSubkeyPacket);
+    }
+
+    /** Returns the key if a ring could hold it under this fingerprint. */
+    public Optional<PublicKey> material() {
+      try {
+        KeySpec spec =
+            OpenPgpKey.read(
+                new KeyPacket(
+                        PacketTags.PUBLIC_KEY,
+                        Octets.of(packet.getPublicKeyPacket().getEncodedContents()))
+                    .encoded());
+        PublicKey key =
+            KeyFactory.getInstance(spec instanceof RSAPublicKeySpec ? "RSA" : "Ed25519")
+                .generatePublic(spec);
+        return new OpenPgpKey(key, created()).fingerprint().equals(fingerprint())
+            ? Optional.of(key)
+            : Optional.empty();
+      } catch (IOException | GeneralSecurityException | IllegalArgumentException other) {
+        return Optional.empty();
+      }
+    }
+
+    /** Returns why it is no longer valid, as words that follow its name. */
+    public Optional<String> lapse(Instant now) {
+      return revocation
+          .map(one -> "was revoked at %s (%s)".formatted(one.time(), one.words()))
+          .or(() -> expires.filter(end -> !end.isAfter(now)).map(end -> "expired at " + end));
+    }
+  }
+
+  private OpenPgpCertificate(CertificateParts parts) {
+    this.parts = parts;
+    try {
+      encoded = parts.encoded();
+      ring = new PGPPublicKeyRing(encoded, new BcKeyFingerprintCalculator());
+      parts.parts(PacketTags.USER_ID).forEach(this::addUserId);
+      userIds.sort(
+          Comparator.comparing((UserId id) -> id.certification().getCreationTime()).reversed());
+      addPrimary(parts.parts(PacketTags.PUBLIC_KEY).get(0));
+      userIds.sort(
+          Comparator.comparing(id -> !id.certification().getHashedSubPackets().isPrimaryUserID()));
+      parts.parts(PacketTags.PUBLIC_SUBKEY).forEach(this::addSubkey);
+    } catch (IOException | RuntimeException e) {
+      // The library parses a subpacket only when it is asked for it.
+      throw new FormatException(
+          "a self-signature of the OpenPGP key is malformed: export it again");
+    }
+  }
+
+  /**
+   * Reads a binary keyring, or armored blocks. Copies of a key are merged, and a revocation
+   * certificate anywhere in the file is applied.
+   *
+   * @throws FormatException if it is damaged, or holds a secret key or no key of version 4
+   */
+  public static List<OpenPgpCertificate> readAll(byte[] file) {
+    List<KeyPacket> packets = KeyPacket.split(file);
+    if (DetachedSignatures.text(file).contains("BEGIN PGP PRIVATE KEY")
+        || packets.stream()
+            .anyMatch(
+                one ->
+                    one.tag() == PacketTags.SECRET_KEY || one.tag() == PacketTags.SECRET_SUBKEY)) {
+      throw new FormatException("the file holds a secret key: give what 'gpg --export' writes");
+    }
+    List<CertificateParts> all = CertificateParts.of(packets);
+    if (all.isEmpty()) {
+      throw new FormatException(
+          "the file holds no OpenPGP public key of version 4: give what 'gpg --export' writes");
+    }
+    return all.stream().map(OpenPgpCertificate::new).toList();
+  }
+
+  public static OpenPgpCertificate of(PGPPublicKeyRing ring) {
+    try {
+      return readAll(ring.getEncoded()).get(0);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Unlike a key, a revoked user id comes back with a newer certification. */
+  private void addUserId(KeyPacket part) {
+    Instant revoked = revocation(part).map(Revocation::time).orElse(Instant.MIN);
+    String text = new String(part.body().toByteArray(), StandardCharsets.UTF_8);
+    binding(part)
+        .filter(one -> one.getCreationTime().toInstant().isAfter(revoked))
+        .ifPresent(one -> userIds.add(new UserId(text, part.body(), one)));
+  }
+
+  /** As in gpg, a property is the direct signature's, or else the newest user id's that has it. */
+  private void addPrimary(KeyPacket part) {
+    List<PGPSignature> ranked =
+        Stream.concat(binding(part).stream(), userIds.stream().map(UserId::certification)).toList();
+    PGPPublicKey key = ring.getPublicKey();
+    keys.add(
+        new Key(
+            key,
+            ranked.stream().max(Comparator.comparing(PGPSignature::getCreationTime)),
+            maySign(ranked),
+            expiry(key, ranked),
+            revocation(part)));
+  }
+
+  private void addSubkey(KeyPacket part) {
+    PGPPublicKey key = ring.getPublicKey(part.key().orElseThrow().getFingerprint());
+    binding(part)
+        .ifPresent(
+            one ->
+                keys.add(
+                    new Key(
+                        key,
+                        Optional.of(one),
+                        primary().binding().isPresent()
+                            && maySign(List.of(one))
+                            && parts.isAgreed(part, one),
+                        earlier(expiry(key, List.of(one)), primary().expires()),
+                        revocation(part).or(primary()::revocation))));
+  }
+
+  private Optional<PGPSignature> binding(KeyPacket part) {
+    return parts.signatures(part).stream()
+        .filter(one -> !SelfSignatures.isRevocation(one))
+        .reduce((older, newer) -> newer);
+  }
+
+  private Optional<Revocation> revocation(KeyPacket part) {
+    return parts.signatures(part).stream()
+        .filter(SelfSignatures::isRevocation)
+        .reduce((older, newer) -> newer)
+        .map(Revocation::of);
+  }
+
+  /** Keys from before there were flags may do everything. */
+  private static boolean maySign(List<PGPSignature> ranked) {
+    return ranked.stream()
+        .map(PGPSignature::getHashedSubPackets)
+        .filter(hashed -> hashed.hasSubpacket(SignatureSubpacketTags.KEY_FLAGS))
+        .findFirst()
+        .map(hashed -> (hashed.getKeyFlags() & KeyFlags.SIGN_DATA) != 0)
+        .orElse(!ranked.isEmpty());
+  }
+
+  /** A key also ends when the last of its self-signatures does. */
+  private static Optional<Instant> expiry(PGPPublicKey key, List<PGPSignature> ranked) {
+    return earlier(
+        ranked.stream()
+            .map(one -> one.getHashedSubPackets().getKeyExpirationTime())
+            .filter(seconds -> seconds != 0)
+            .findFirst()
+            .map(key.getCreationTime().toInstant()::plusSeconds),
+        ranked.stream()
+            .map(Signatures::end)
+            .max(Comparator.naturalOrder())
+            .filter(Instant.MAX::isAfter));
+  }
+
+  private static Optional<Instant> earlier(Optional<Instant> one, Optional<Instant> other) {
+    return Stream.concat(one.stream(), other.stream()).min(Comparator.naturalOrder());
+  }
+
+  public Key primary() {
+    return keys.get(0);
+  }
+
+  /** Returns the primary key, and then each subkey that it has bound. */
+  public List<Key> keys() {
+    return List.copyOf(keys);
+  }
+
+  /** Returns the keys with this material, which differ in their creation times. */
+  public List<Key> find(PublicKey material) {
+    return keys.stream()
+        .filter(
+            key -> new OpenPgpKey(material, key.created()).fingerprint().equals(key.fingerprint()))
+        .toList();
+  }
+
+  public Optional<Key> find(String fingerprint) {
+    return keys.stream().filter(key -> key.fingerprint().equalsIgnoreCase(fingerprint)).findFirst();
+  }
+
+  /** Returns those that are certified and not revoked, the primary one first. */
+  public List<UserId> userIds() {
+    return List.copyOf(userIds);
+  }
+
+  /**
+   * Returns all that either copy holds, so an older one undoes nothing.
+   *
+   * @throws FormatException if their primary keys differ
+   */
+  public OpenPgpCertificate merge(OpenPgpCertificate other) {
+    return new OpenPgpCertificate(parts.union(other.parts));
+  }
+
+  public PGPPublicKeyRing ring() {
+    return ring;
+  }
+
+  /** Returns its packets, without photos and other people's certifications. */
+  public byte[] encoded() {
+    return encoded.clone();
+  }
+}

@@ -1,0 +1,106 @@
+package io.countersign.client.internal.openpgp;
+
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Arrays;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.bouncycastle.bcpg.HashAlgorithmTags;
+import org.bouncycastle.bcpg.PacketTags;
+import org.bouncycastle.bcpg.SignatureSubpacket;
+import org.bouncycastle.bcpg.SignatureSubpacketTags;
+import org.bouncycastle.openpgp.PGPException;
+import org.bouncycastle.openpgp.PGPPublicKey;
+import org.bouncycastle.openpgp.PGPSignature;
+import org.bouncycastle.openpgp.PGPSignatureSubpacketVector;
+import org.bouncycastle.openpgp.operator.bc.BcPGPContentVerifierBuilderProvider;
+
+/** Verifies the signatures that hold a certificate together. SHA-1 counts, as it does for gpgv. */
+final class SelfSignatures {
+  /** The subpackets of RFC 9580 that may be critical here: all but notations and recipients. */
+  private static final Set<Integer> UNDERSTOOD =
+      Set.of(
+          2, 3, 4, 5, 6, 7, 9, 11, 12, 16, 21, 22, 23, 24, 25, 26, 27, 28, 29, 30, 32, 33, 34, 39);
+
+  private static final int REVOCATION_KEY = 12;
+
+  private interface Check {
+    boolean holds() throws PGPException;
+  }
+
+  private SelfSignatures() {}
+
+  /** Returns true if the signer made it for this part of the primary key's certificate. */
+  static boolean holds(
+      PGPSignature one, PGPPublicKey signer, PGPPublicKey primary, KeyPacket part) {
+    int type = one.getSignatureType();
+    return verifies(
+        one,
+        signer,
+        () ->
+            switch (part.tag()) {
+              case PacketTags.PUBLIC_KEY ->
+                  (type == PGPSignature.DIRECT_KEY || type == PGPSignature.KEY_REVOCATION)
+                      && one.verifyCertification(primary);
+              case PacketTags.USER_ID ->
+                  (one.isCertification() || type == PGPSignature.CERTIFICATION_REVOCATION)
+                      && one.verifyCertification(part.body().toByteArray(), primary);
+              case PacketTags.PUBLIC_SUBKEY ->
+                  (type == PGPSignature.SUBKEY_BINDING || type == PGPSignature.SUBKEY_REVOCATION)
+                      && one.verifyCertification(primary, part.key().orElseThrow());
+              default -> false;
+            });
+  }
+
+  /** Returns true if the subkey has agreed to its binding. Anybody could claim it otherwise. */
+  static boolean hasBackSignature(PGPSignature binding, PGPPublicKey primary, PGPPublicKey subkey) {
+    return Stream.of(binding.getHashedSubPackets(), binding.getUnhashedSubPackets())
+        .flatMap(area -> Stream.of(area.getSubpackets(SignatureSubpacketTags.EMBEDDED_SIGNATURE)))
+        .flatMap(
+            inner ->
+                new KeyPacket(PacketTags.SIGNATURE, Octets.of(inner.getData()))
+                    .signature().stream())
+        .filter(back -> back.getSignatureType() == PGPSignature.PRIMARYKEY_BINDING)
+        .anyMatch(back -> verifies(back, subkey, () -> back.verifyCertification(primary, subkey)));
+  }
+
+  static boolean isRevocation(PGPSignature one) {
+    return Set.of(
+            PGPSignature.KEY_REVOCATION,
+            PGPSignature.SUBKEY_REVOCATION,
+            PGPSignature.CERTIFICATION_REVOCATION)
+        .contains(one.getSignatureType());
+  }
+
+  /** Returns true if a self-signature lets the other key revoke this one. */
+  static boolean designates(PGPSignature self, PGPPublicKey revoker) {
+    // The library's class for this subpacket is deprecated. Two bytes precede the fingerprint.
+    return Stream.of(self.getHashedSubPackets().getSubpackets(REVOCATION_KEY))
+        .map(SignatureSubpacket::getData)
+        .filter(named -> named.length > 2)
+        .anyMatch(
+            named ->
+                Arrays.equals(
+                    Arrays.copyOfRange(named, 2, named.length), revoker.getFingerprint()));
+  }
+
+  private static boolean verifies(PGPSignature one, PGPPublicKey signer, Check check) {
+    try {
+      if (!Signatures.names(one, signer) || !(isRevocation(one) || isAcceptable(one, signer))) {
+        return false;
+      }
+      one.init(new BcPGPContentVerifierBuilderProvider(), signer);
+      return check.holds();
+    } catch (PGPException | RuntimeException malformed) {
+      return false;
+    }
+  }
+
+  private static boolean isAcceptable(PGPSignature one, PGPPublicKey signer) {
+    PGPSignatureSubpacketVector hashed = one.getHashedSubPackets();
+    return one.getHashAlgorithm() != HashAlgorithmTags.MD5
+        && hashed.hasSubpacket(SignatureSubpacketTags.CREATION_TIME)
+        && !one.getCreationTime().toInstant().isBefore(signer.getCreationTime().toInstant())
+        && IntStream.of(hashed.getCriticalTags()).allMatch(UNDERSTOOD::contains);
+  }
+}
