@@ -11,6 +11,7 @@ import io.countersign.coordinator.internal.assessment.DatabaseView;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.IssuerFindings;
 import io.countersign.coordinator.internal.assessment.Observed;
+import io.countersign.coordinator.internal.assessment.OpenPgpKeys;
 import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.ca.AuthoritySurvey;
 import io.countersign.coordinator.internal.ca.CaService;
@@ -53,6 +54,8 @@ final class FactFinder {
       new LastKnown<>("receipts of backups", List.of());
   private final LastKnown<Map<String, String>> lastBuilds =
       new LastKnown<>("nodes' builds", Map.of());
+  private final LastKnown<OpenPgpKeys> lastOpenPgp =
+      new LastKnown<>("OpenPGP certificates", OpenPgpKeys.NONE);
   private final LastKnown<LocksView> lastLocks = new LastKnown<>("locks", new LocksView(List.of()));
   private final Map<String, LastKnown<List<TokenView>>> lastTokens = new ConcurrentHashMap<>();
   private final AtomicReference<AuthorityFacts> lastAuthorities =
@@ -92,17 +95,20 @@ final class FactFinder {
             .computeIfAbsent(requester, name -> new LastKnown<>("access tokens", List.of()))
             .read(unread, tokens.of(requester));
     Ring ring = setup.ring().snapshot();
+    CompletableFuture<OpenPgpKeys> openPgp =
+        lastOpenPgp.read(unread, new OpenPgpRoutes(asker.system(), ring).keys());
     CompletionStage<AuthorityFacts> authorities =
         AuthoritySurvey.of(CaService.get(asker.system()), ring)
             .thenApply(found -> lastAuthorities.updateAndGet(found::or))
-            .thenCombine(database().thenApply(Observed::of), AuthorityFacts::with);
+            .thenCombine(database().thenApply(Observed::of), AuthorityFacts::with)
+            .thenCombine(openPgp.thenApply(Observed::of), AuthorityFacts::withOpenPgp);
     List<IssuerFindings.Issuer> issuers =
         IssuerWatch.get(asker.system()).issuers(IssuerFindings.identities(ring));
     CompletableFuture<List<String>> receipts =
         lastReceipts.read(unread, new ReceiptRoutes(CaService.get(asker.system()), ring).texts());
     CompletableFuture<Map<String, String>> builds =
         lastBuilds.read(unread, asker.ask(CoordinatorCommand.GetBuilds::new));
-    return CompletableFuture.allOf(builds, orders, promised, own, receipts)
+    return CompletableFuture.allOf(builds, orders, promised, own, receipts, openPgp)
         .thenCompose(
             done ->
                 with(

@@ -58,6 +58,7 @@ record OverviewRoutes(
         path(
             segment("history").slash(segment()).slash("evidence"),
             id -> onGet(() -> history.evidence(id, node(request)))),
+        new OpenPgpRoutes(asker.system(), setup.ring()).read(),
         path("activity", () -> onGet(() -> activity(request))),
         pathPrefix(
             segment("keys").slash(segment()),
@@ -130,6 +131,7 @@ record OverviewRoutes(
             authority.authorities(),
             (given, authorities) ->
                 Expiries.of(setup.ring().snapshot(), given, authorities, setup.clock().instant()))
+        .thenCombine(new OpenPgpRoutes(asker.system(), setup.ring()).keys(), Expiries::with)
         .thenApply(Routes::ok);
   }
 }

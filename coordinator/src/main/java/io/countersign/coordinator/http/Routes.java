@@ -94,6 +94,8 @@ final class Routes {
   private final TokenRoutes tokens;
   private final CaRoutes authority;
   private final AttachmentRoutes attachments;
+  private final OpenPgpRoutes openPgp;
+  private final BodyReader bodies;
   private final ReceiptRoutes receipts;
   private final OverviewRoutes overview;
   private final FactFinder facts;
@@ -115,7 +117,7 @@ final class Routes {
       Optional<AgreementKey> agreement) {
     this.ring = setup.ring();
     this.asker = new Asker(coordinator, setup.limits().answer(), system);
-    BodyReader bodies = new BodyReader(system, setup);
+    this.bodies = new BodyReader(system, setup);
     this.problems = new ProblemResponses(system, coordinator, bodies);
     this.answers = new ResponseBudget(system, Problem::tooManyResponses);
     Executor disk = system.dispatchers().lookup(DispatcherSelector.blocking());
@@ -128,6 +130,7 @@ final class Routes {
     calls.callers().keepIn(new LastUses(CaService.get(system), ring, setup.clock()));
     this.authority = new CaRoutes(CaService.get(system), ring, bodies);
     this.attachments = new AttachmentRoutes(CaService.get(system), setup, bodies);
+    this.openPgp = new OpenPgpRoutes(system, ring);
     this.receipts = new ReceiptRoutes(CaService.get(system), ring);
     this.delegations = new DelegationRoutes(setup, asker, bodies, calls);
     this.inbox =
@@ -322,6 +325,8 @@ final class Routes {
         pathPrefix("inbox", () -> inbox.routes(request, Optional.empty())),
         pathPrefix("records", () -> records.routes(request, requester)),
         pathPrefix("attachments", () -> attachments.routes(request, requester)),
+        openPgp.read(),
+        path(OpenPgpRoutes.PATH, () -> onGet(() -> openPgp.keys().thenApply(Routes::ok))),
         pathPrefix("tokens", () -> tokens.routes(request, requester)),
         pathPrefix(
             "keys", () -> pathPrefix(segment(), name -> keyRoutes(request, requester, name))),
@@ -355,6 +360,14 @@ final class Routes {
   private Route keyRoutes(HttpRequest request, String requester, String name) {
     return concat(
         pathEnd(() -> get(() -> complete(ok(KeyView.of(key(name), ring))))),
+        path(
+            OpenPgpRoutes.PATH,
+            () ->
+                onPost(
+                    () ->
+                        bodies
+                            .read(request, OpenPgpRoutes.Upload.class)
+                            .thenCompose(body -> openPgp.store(key(name), requester, body)))),
         path("public.pem", () -> get(() -> complete(pem(key(name))))),
         authority.routes(request, requester, () -> key(name)));
   }

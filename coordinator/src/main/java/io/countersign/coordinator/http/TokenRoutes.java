@@ -52,6 +52,7 @@ final class TokenRoutes {
           "archiving",
           "database",
           "signs",
+          "openpgp",
           "openapi.json");
 
   private static final int DAYS_MOST = 366;

@@ -172,6 +172,14 @@ class ApiDescriptionTest {
     calls.put("compareRevocations", () -> api.send("/v1/keys/main/revocations", "", ""));
     calls.put("showCrlToAgent", () -> api.call(ADA, entry + "/crl", ""));
     calls.put("showRevokedToAgent", () -> api.call(ADA, entry + "/revoked", ""));
+    api.readOpenPgp(1);
+    calls.put(
+        "storeOpenPgp",
+        () ->
+            api.send(
+                "/v1/keys/main/openpgp", "{\"certificate\": \"AAAA\", \"replace\": false}", ""));
+    calls.put("showOpenPgp", () -> api.send("/v1/keys/main/openpgp", "", ""));
+    calls.put("openPgpKeys", () -> api.send("/v1/openpgp", "", ""));
     calls.put("showChain", () -> api.send("/v1/keys/main/chain", "", ""));
     calls.put(
         "importChain",

@@ -13,6 +13,8 @@ import io.countersign.coordinator.FakeNet;
 import io.countersign.coordinator.MemoryRecords;
 import io.countersign.coordinator.TestCoordinator;
 import io.countersign.coordinator.internal.ca.CaService;
+import io.countersign.coordinator.internal.ca.OpenPgpReading;
+import io.countersign.coordinator.internal.ca.OpenPgpStore;
 import io.countersign.coordinator.internal.history.RequestHistory;
 import io.countersign.coordinator.journal.SyncedJournal;
 import io.countersign.protocol.evidence.AgentCall;
@@ -105,6 +107,18 @@ final class ApiFixture {
             .toCompletableFuture()
             .get(30, TimeUnit.SECONDS);
     this.terminal = HttpClient.newBuilder().sslContext(made.tls(TestRing.REQUESTER)).build();
+  }
+
+  /** Has the coordinator take any bytes for an OpenPGP certificate of key main. */
+  void readOpenPgp(long expires) {
+    Ring.KeySet key = made.ring().key(TestRing.MAIN).orElseThrow();
+    long created = made.ring().added(key).getEpochSecond();
+    OpenPgpReading.get(coordinator.system())
+        .use(
+            bytes ->
+                Map.of(
+                    OpenPgpStore.nameOf(key.verificationKey()),
+                    new OpenPgpStore.Entry(1, bytes, "AB", "AB", created, expires, false)));
   }
 
   RequestHistory history() {

@@ -10,6 +10,7 @@ import io.countersign.client.internal.SigningOperation;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.RawSubject;
+import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -164,7 +165,7 @@ public final class CountersignClient implements AutoCloseable {
       throw new FileAlreadyExistsException(output.toString());
     }
     access.refresh();
-    SigningKey ringKey = access.key(key);
+    SigningKey ringKey = new KeyCertificates(access).forFormat(key, format.name());
     FormatSigning signing = new FormatSigning(format, ringKey, input, Instant.now());
     PreparedRequest pending =
         PreparedRequest.open(

@@ -23,21 +23,28 @@ import java.util.stream.Stream;
 import org.bouncycastle.asn1.x509.TBSCertList;
 
 /**
- * The known state of a ring's X.509 and OpenSSH authorities.
+ * The known state of a ring's X.509 and OpenSSH authorities, and of its OpenPGP keys.
  *
  * @param databaseFails true if the coordinator knows that it cannot read the CA database
  * @param servers those of PostgreSQL, if that holds the CA database and the journal
  */
 public record AuthorityFacts(
-    List<Authority> authorities, boolean databaseFails, Observed<DatabaseView> servers) {
+    List<Authority> authorities,
+    boolean databaseFails,
+    Observed<DatabaseView> servers,
+    Observed<OpenPgpKeys> openPgp) {
   public static final AuthorityFacts NONE = new AuthorityFacts(List.of(), false);
 
   public AuthorityFacts(List<Authority> authorities, boolean databaseFails) {
-    this(authorities, databaseFails, Observed.of(DatabaseView.NONE));
+    this(authorities, databaseFails, Observed.of(DatabaseView.NONE), Observed.of(OpenPgpKeys.NONE));
   }
 
   public AuthorityFacts with(Observed<DatabaseView> found) {
-    return new AuthorityFacts(authorities, databaseFails, found);
+    return new AuthorityFacts(authorities, databaseFails, found, openPgp);
+  }
+
+  public AuthorityFacts withOpenPgp(Observed<OpenPgpKeys> found) {
+    return new AuthorityFacts(authorities, databaseFails, servers, found);
   }
 
   /** Returns these facts, with the last known values of those that are unknown now. */
@@ -53,7 +60,8 @@ public record AuthorityFacts(
                         .orElse(one))
             .toList(),
         databaseFails,
-        servers);
+        servers,
+        openPgp);
   }
 
   /** Returns the keys that sign certificates or CRLs. */

@@ -109,6 +109,10 @@ public final class CaService implements akka.actor.Extension {
     audit.writeTo(auditLog);
   }
 
+  public OpenPgpStore.Log openPgpLog() {
+    return audit::openPgpStored;
+  }
+
   public CaUpkeep upkeep() {
     return upkeep;
   }

@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.ca;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -12,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/** Records the imports of chains in the coordinator's audit log. Thread-safe. */
+/**
+ * Records the imports of chains and OpenPGP certificates in the coordinator's audit log.
+ * Thread-safe.
+ */
 final class ChainAudit {
   private static final Duration AUDIT = Duration.ofSeconds(10);
 
@@ -24,7 +28,16 @@ final class ChainAudit {
 
   /** Blocks until the entry is durable. */
   void imported(Ring.KeySet key, KeyChain chain, String requester) throws IOException {
-    String hash = chain.certificates().get(0).sha256().hex();
+    append("chain-imported", key, chain.certificates().get(0), requester);
+  }
+
+  void openPgpStored(Ring.KeySet key, Octets certificate, String requester) throws IOException {
+    append("openpgp-stored", key, certificate, requester);
+  }
+
+  private void append(String kind, Ring.KeySet key, Octets certificate, String requester)
+      throws IOException {
+    String hash = certificate.sha256().hex();
     Map<String, Object> body =
         Map.of("key", key.name(), "requester", requester, "certificate", hash);
     GroupCommitter auditLog = log;
@@ -33,7 +46,7 @@ final class ChainAudit {
     }
     try {
       auditLog
-          .submit(List.of(LogEntry.of("chain-imported", body)))
+          .submit(List.of(LogEntry.of(kind, body)))
           .toCompletableFuture()
           .get(AUDIT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.status;
 
+import io.countersign.coordinator.internal.assessment.OpenPgpKeys;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.protocol.evidence.Ring;
 import java.time.Instant;
@@ -17,7 +18,7 @@ public record Expiries(long time, List<Expiry> expiries, List<Authority> authori
   private static final Set<String> IN_FORCE = Set.of(DelegationView.ACTIVE, DelegationView.PENDING);
 
   /**
-   * @param kind {@code card}, {@code tls}, {@code delegation} or {@code ca}
+   * @param kind {@code card}, {@code tls}, {@code delegation}, {@code ca} or {@code openpgp}
    * @param name the approver, party or key; for a delegation, its description
    */
   public record Expiry(String kind, String name, long notAfter) {}
@@ -47,11 +48,22 @@ public record Expiries(long time, List<Expiry> expiries, List<Authority> authori
     delegations.stream()
         .filter(Expiries::hasEndAhead)
         .forEach(one -> all.add(new Expiry("delegation", one.text(), one.until())));
-    all.sort(
-        Comparator.comparingLong(Expiry::notAfter)
-            .thenComparing(Expiry::kind)
-            .thenComparing(Expiry::name));
-    return new Expiries(now.getEpochSecond(), List.copyOf(all), authorities);
+    return new Expiries(now.getEpochSecond(), sorted(all), authorities);
+  }
+
+  public Expiries with(OpenPgpKeys keys) {
+    List<Expiry> all = new ArrayList<>(expiries);
+    keys.expiring().forEach(key -> all.add(new Expiry("openpgp", key.name(), key.expires())));
+    return new Expiries(time, sorted(all), authorities);
+  }
+
+  private static List<Expiry> sorted(List<Expiry> all) {
+    return all.stream()
+        .sorted(
+            Comparator.comparingLong(Expiry::notAfter)
+                .thenComparing(Expiry::kind)
+                .thenComparing(Expiry::name))
+        .toList();
   }
 
   /** Returns true for a delegation that is in force or will be. A role has no end. */

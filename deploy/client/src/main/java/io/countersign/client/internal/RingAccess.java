@@ -34,6 +34,7 @@ public final class RingAccess implements AutoCloseable {
   private static final int NOT_FOUND = 404;
 
   private final Clock clock = Clock.systemUTC();
+  private final Path directory;
   private final String requester;
   private final Ring ring;
   private final RecordFiles records;
@@ -55,6 +56,7 @@ public final class RingAccess implements AutoCloseable {
       RecordFiles records,
       TlsKeys tls,
       IdentitySigner identity) {
+    this.directory = directory;
     this.requester = requester;
     this.ring = ring;
     this.records = records;
@@ -81,6 +83,7 @@ public final class RingAccess implements AutoCloseable {
       BiFunction<String, String, CoordinatorConnection> connect,
       JobTokens job,
       IdentitySigner identity) {
+    this.directory = directory;
     this.requester = requester;
     this.ring = ring;
     this.records = new RecordFiles(directory.resolve("record.jws"));
@@ -142,6 +145,10 @@ public final class RingAccess implements AutoCloseable {
   /** Returns the verified configuration, as of the last {@link #refresh}. */
   public Ring ring() {
     return ring;
+  }
+
+  public Path directory() {
+    return directory;
   }
 
   public String requester() {

@@ -21,6 +21,7 @@ import io.countersign.coordinator.RequestDirectory;
 import io.countersign.coordinator.http.HttpApi;
 import io.countersign.coordinator.http.HttpSetup;
 import io.countersign.coordinator.internal.ca.CaService;
+import io.countersign.coordinator.internal.ca.OpenPgpReading;
 import io.countersign.coordinator.internal.history.RequestHistory;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.internal.retention.ArchiveSchedule;
@@ -282,6 +283,7 @@ final class CoordinatorPart implements NodePart {
         CaService.get(system).upkeep().adopt(config.journal());
         CaService.get(system).upkeep().index(keys.ring());
       }
+      OpenPgpReading.get(system).use(new OpenPgpEntries());
       IssuerWatch.get(system).use(issuer -> OidcIssuer.keys(issuer, Duration.ofSeconds(5)));
       answers = HttpApi.serving(system, coordinator, http(), keys.agreement());
     }

@@ -19,6 +19,7 @@ import io.countersign.coordinator.internal.assessment.AuthorityFacts.Stored;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts.Terms;
 import io.countersign.coordinator.internal.assessment.DatabaseView;
 import io.countersign.coordinator.internal.assessment.Observed;
+import io.countersign.coordinator.internal.assessment.OpenPgpKeys;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
@@ -66,19 +67,20 @@ public final class AuthoritySurvey {
   /** Returns all facts about all authorities. */
   public AuthorityFacts all() throws InterruptedException {
     try (Inquiries inquiries = new Inquiries(timeout)) {
-      Future<Observed<DatabaseView>> servers = inquiries.start(this::servers);
-      return authorities().with(inquiries.answer(servers));
+      Future<Observed<DatabaseView>> servers =
+          inquiries.start(() -> ask("/v1/database", DatabaseView.class, DatabaseView.NONE));
+      Future<Observed<OpenPgpKeys>> openPgp =
+          inquiries.start(() -> ask("/v1/openpgp", OpenPgpKeys.class, OpenPgpKeys.NONE));
+      return authorities().with(inquiries.answer(servers)).withOpenPgp(inquiries.answer(openPgp));
     }
   }
 
-  private Observed<DatabaseView> servers() throws InterruptedException {
+  private <T> Observed<T> ask(String path, Class<T> type, T none) throws InterruptedException {
     try {
-      return Observed.of(
-          Json.readIgnoringUnknown(
-              "api", api.get("/v1/database", Duration.ZERO), DatabaseView.class));
+      return Observed.of(Json.readIgnoringUnknown("api", api.get(path, Duration.ZERO), type));
     } catch (ClientException e) {
       if (e.status() == NOT_FOUND) {
-        return Observed.of(DatabaseView.NONE); // From a coordinator of release 0.4.0.
+        return Observed.of(none); // From a coordinator of release 0.4.0.
       }
       throw e;
     }

@@ -18,9 +18,11 @@ import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.client.internal.minisign.MinisignFormat;
+import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
@@ -193,13 +195,22 @@ public final class SignCommand implements PlainCommand {
       }
       Ring.KeySet keySet = chooseKey(session);
       algorithm = fitted(algorithm, keySet);
+      SigningKey signer =
+          format.isEmpty()
+              ? session.access().key(key)
+              : new KeyCertificates(session.access()).forFormat(key, format.get().name());
       if (sources.size() > 1) {
         List<FileJob> jobs = new ArrayList<>();
         for (int i = 0; i < sources.size(); i++) {
           DocumentSource one = sources.get(i);
           jobs.add(
               format.isPresent()
-                  ? formatJob(session, format.get(), one, one.path(), targets.get(i), i == 0)
+                  ? new FormatJob(
+                      session,
+                      one.argument(),
+                      new FormatSigning(format.get(), signer, one.path(), Instant.now()),
+                      targets.get(i),
+                      i == 0)
                   : rawJob(session, keySet, one, algorithm, targets.get(i)));
         }
         return SeveralFilesReport.print(
@@ -210,8 +221,9 @@ public final class SignCommand implements PlainCommand {
         return signOne(session, rawJob(session, keySet, source, algorithm, targets.get(0)));
       }
       try (InputFile input = InputFile.of(source)) {
+        FormatSigning one = new FormatSigning(format.get(), signer, input.path(), Instant.now());
         return signOne(
-            session, formatJob(session, format.get(), source, input.path(), targets.get(0), true));
+            session, new FormatJob(session, source.argument(), one, targets.get(0), true));
       }
     }
   }
@@ -239,18 +251,6 @@ public final class SignCommand implements PlainCommand {
           ExitCode.LOCAL, "key " + key + " is an Ed25519 key: leave out --scheme and --hash");
     }
     return SignatureAlgorithm.ED25519;
-  }
-
-  private FileJob formatJob(
-      SigningSession session,
-      FileFormat format,
-      DocumentSource source,
-      Path file,
-      SignatureOutput target,
-      boolean first) {
-    FormatSigning signing =
-        new FormatSigning(format, session.access().key(key), file, Instant.now());
-    return new FormatJob(session, source.argument(), signing, target, first);
   }
 
   private FileJob rawJob(

@@ -1,0 +1,190 @@
+package io.countersign.client.internal.openpgp;
+
+import io.countersign.client.ClientException;
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.RingAccess;
+import io.countersign.client.internal.SigningKey;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.PublicKey;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The OpenPGP certificates of a ring's keys. The coordinator keeps them and is not trusted: a key's
+ * own signature proves its creation time, and so its fingerprint. A requester keeps a copy of each
+ * that it has read, and gives it back to a coordinator that has lost it.
+ */
+public record KeyCertificates(RingAccess access) {
+  private static final Set<String> FORMATS = Set.of("openpgp", "openpgp-clear", "rpm");
+  private static final int NOT_FOUND = 404;
+
+  private record Body(Octets certificate) {}
+
+  /** Returns a key as a format needs it. */
+  public SigningKey forFormat(String key, String format) throws IOException, InterruptedException {
+    return FORMATS.stream().anyMatch(format::equalsIgnoreCase) ? identity(key) : access.key(key);
+  }
+
+  /** Returns a key with its OpenPGP creation time. Only an imported key's is fetched. */
+  public SigningKey identity(String key) throws IOException, InterruptedException {
+    Ring.KeySet set = access.keySet(key);
+    return dated(access.ring(), set, set.record().imported() ? get(key) : Optional.empty());
+  }
+
+  /**
+   * As {@link #identity}, with a certificate that is not checked yet.
+   *
+   * @throws FormatException if the key needs one, and that is missing or does not prove it
+   */
+  public static SigningKey dated(Ring ring, Ring.KeySet key, Optional<Octets> certificate) {
+    SigningKey listed = SigningKey.of(ring, key);
+    if (!key.record().imported()
+        || (certificate.isEmpty() && !Feature.SAFE_DEFAULTS.in(ring.formatVersion()))) {
+      return listed;
+    }
+    if (certificate.isEmpty()) {
+      throw new FormatException(
+          "key %s was imported, and the ring lacks its OpenPGP certificate: give the published key to 'countersign key openpgp set %<s CERT'. If there never was one, make it with 'countersign key public %<s --as openpgp'"
+              .formatted(key.name()));
+    }
+    return new SigningKey(
+        listed.name(),
+        listed.publicKey(),
+        listed.purposes(),
+        placeOf(listed, certificate.get()).created());
+  }
+
+  /** Returns a key's first place in a certificate for which it has signed itself. */
+  public static Optional<OpenPgpCertificate.Key> proved(
+      OpenPgpCertificate certificate, PublicKey key) {
+    return certificate.find(key).stream()
+        .filter(one -> one.isPrimary() ? one.binding().isPresent() : one.signs())
+        .findFirst();
+  }
+
+  /**
+   * @throws FormatException unless the key has signed for a place in the file
+   */
+  public static OpenPgpCertificate.Key placeOf(SigningKey key, Octets file) {
+    return proved(holding(key, file), key.publicKey())
+        .orElseThrow(
+            () ->
+                new FormatException(
+                    "key %s has not signed its OpenPGP certificate: run 'countersign key openpgp set %<s CERT --replace'"
+                        .formatted(key.name())));
+  }
+
+  private static OpenPgpCertificate holding(SigningKey key, Octets file) {
+    List<OpenPgpCertificate> found =
+        OpenPgpCertificate.readAll(file.toByteArray()).stream()
+            .filter(one -> !one.find(key.publicKey()).isEmpty())
+            .toList();
+    if (found.size() != 1) {
+      throw new FormatException(
+          "key %s is in %s of the file's OpenPGP certificates: export the one that it belongs to"
+              .formatted(key.name(), found.isEmpty() ? "none" : "several"));
+    }
+    return found.get(0);
+  }
+
+  /** Returns a key's certificate, binary and checked. */
+  public Optional<Octets> get(String name) throws IOException, InterruptedException {
+    SigningKey key = access.key(name);
+    Optional<Octets> stored = fetch(name);
+    Optional<Octets> kept = kept(key);
+    if (kept.isPresent() && !kept.equals(stored)) {
+      try {
+        return Optional.of(put(name, kept.get(), /* replace= */ false));
+      } catch (ClientException | FormatException notTaken) {
+        if (stored.isEmpty() || (notTaken instanceof ClientException e && e.transientFailure())) {
+          return Optional.of(checked(key, kept.get()));
+        }
+      }
+    }
+    return stored.isEmpty() ? stored : Optional.of(checked(key, stored.get()));
+  }
+
+  private Optional<Octets> fetch(String key) throws InterruptedException {
+    try {
+      return Optional.of(read(access.coordinators().get(path(key), Duration.ZERO)));
+    } catch (ClientException e) {
+      if (e.status() == NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Merges a key's certificate into the ring's, and returns the result. Idempotent.
+   *
+   * @param file public keys, armored or binary
+   * @param replace true to drop the ring's, which takes the right to use the admin key
+   */
+  public Octets put(String name, Octets file, boolean replace)
+      throws IOException, InterruptedException {
+    SigningKey key = access.key(name);
+    Map<String, Object> body =
+        Map.of("certificate", Octets.of(holding(key, file).encoded()), "replace", replace);
+    try {
+      return checked(key, read(access.coordinators().post(path(name), Duration.ZERO, body)));
+    } catch (ClientException e) {
+      throw e.status() == NOT_FOUND
+          ? new ClientException(
+              e.code(),
+              e.status(),
+              "the coordinator keeps no OpenPGP certificates: upgrade it, and run 'countersign key openpgp set "
+                  + name
+                  + " CERT'")
+          : e;
+    }
+  }
+
+  /** Keeps a certificate for a key that is not in the ring yet. {@link #get} sends it later. */
+  public static void keep(Path clientConf, PublicKey key, Octets certificate) throws IOException {
+    write(file(clientConf.toAbsolutePath().resolveSibling(""), key), certificate);
+  }
+
+  private Octets checked(SigningKey key, Octets certificate) throws IOException {
+    OpenPgpCertificate.Key unused = placeOf(key, certificate);
+    if (!kept(key).equals(Optional.of(certificate)) && Files.isWritable(access.directory())) {
+      write(file(access.directory(), key.publicKey()), certificate);
+    }
+    return certificate;
+  }
+
+  private Optional<Octets> kept(SigningKey key) throws IOException {
+    Path file = file(access.directory(), key.publicKey());
+    return Files.exists(file) ? Optional.of(Octets.of(Files.readAllBytes(file))) : Optional.empty();
+  }
+
+  /** The temporary file has a unique name, because several commands may write at once. */
+  private static void write(Path file, Octets certificate) throws IOException {
+    Path temporary = Files.createTempFile(file.resolveSibling(""), "openpgp-", ".new");
+    Files.write(temporary, certificate.toByteArray(), StandardOpenOption.SYNC);
+    DurableFiles.move(temporary, file);
+  }
+
+  private static Path file(Path directory, PublicKey key) {
+    return directory.resolve("openpgp-" + Octets.of(key.getEncoded()).sha256().hex() + ".pgp");
+  }
+
+  private static String path(String key) {
+    return "/v1/keys/" + key + "/openpgp";
+  }
+
+  private static Octets read(byte[] answer) {
+    return Json.readIgnoringUnknown("api", answer, Body.class).certificate();
+  }
+}
