@@ -9,6 +9,7 @@ steps=(
   uefi
   search
   rpm
+  import
   windows
   hooks
   rebuilders

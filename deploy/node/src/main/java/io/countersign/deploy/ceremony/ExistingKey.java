@@ -1,6 +1,8 @@
 package io.countersign.deploy.ceremony;
 
 import io.countersign.deploy.keyfile.RsaKeyFile;
+import io.countersign.deploy.keyfile.internal.KeyLocation;
+import io.countersign.deploy.keyfile.internal.OpenPgpIdentity;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
@@ -13,16 +15,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Inspects an existing RSA key that a plan imports. A short-lived child process reads the key, so
  * that no memory that held it survives (I1). The lead device reads it again when it deals.
  */
 public final class ExistingKey {
-  private static final int HEAP = 64;
+  private static final int HEAP = 256;
 
   private ExistingKey() {}
 
@@ -31,19 +35,39 @@ public final class ExistingKey {
    *
    * @param bits modulus length
    * @param modes signing modes that the key supports
+   * @param openPgp true for a file of OpenPGP, also if it is refused
+   * @param identity one for an OpenPGP key
    * @param refused the reason why the key cannot be imported, or empty
    */
-  record View(int bits, List<SigningMode> modes, String refused) {}
+  record View(
+      int bits,
+      List<SigningMode> modes,
+      boolean openPgp,
+      List<OpenPgpIdentity> identity,
+      String refused) {}
 
   /** Runs the child's side of the inspection, and returns the bytes for standard output. */
   public static byte[] run(PlanKey.Existing existing) throws IOException {
+    boolean openPgp = RsaKeyFile.isOpenPgp(Path.of(existing.file()));
     try {
       ImportedKey key = read(existing);
       List<SigningMode> modes =
           key.families().stream().map(Family::mode).distinct().sorted().toList();
-      return Json.write(new View(key.modulusBits(), modes, ""));
+      return Json.write(
+          new View(
+              key.modulusBits(),
+              modes,
+              openPgp,
+              RsaKeyFile.identity(Path.of(existing.file())).stream().toList(),
+              ""));
     } catch (CheckFailed wrong) {
-      return Json.write(new View(0, List.of(), wrong.detail() + " (" + wrong.check() + ")"));
+      return Json.write(
+          new View(
+              0,
+              List.of(),
+              openPgp,
+              List.of(),
+              wrong.detail().replaceFirst("(?m):?$", " (" + wrong.check() + ")$0")));
     }
   }
 
@@ -61,7 +85,14 @@ public final class ExistingKey {
    */
   public static LocalPlan.Main main(PlanKey.Existing existing)
       throws IOException, InterruptedException {
-    View key = look(existing);
+    return main(existing, identity -> {});
+  }
+
+  /** As the other overload, and passes on the identity of an OpenPGP key. */
+  public static LocalPlan.Main main(PlanKey.Existing existing, Consumer<OpenPgpIdentity> found)
+      throws IOException, InterruptedException {
+    View key = accepted(existing, look(existing));
+    key.identity().forEach(found);
     return new LocalPlan.Main(key.bits(), key.modes(), existing);
   }
 
@@ -71,17 +102,60 @@ public final class ExistingKey {
    * @throws IllegalArgumentException if a key cannot be imported or does not match the plan
    */
   public static void require(Plan plan) throws IOException, InterruptedException {
+    require(plan, line -> {});
+  }
+
+  /** As the other overload, and says which OpenPGP keys they are. */
+  public static void require(Plan plan, Consumer<String> say)
+      throws IOException, InterruptedException {
     for (PlanKey key : plan.keys()) {
       if (key.existed()) {
+        require(key, look(key.existing()), say);
+      }
+    }
+  }
+
+  private static void require(PlanKey key, View seen, Consumer<String> say) {
+    List<String> modes =
+        accepted(key.existing(), seen).modes().stream().map(SigningMode::label).toList();
+    if (key.bits() != seen.bits() || !modes.containsAll(key.algorithms().keySet())) {
+      throw new IllegalArgumentException(
+          "%s has %d bits and can sign in modes %s: change key %s in the plan to match"
+              .formatted(key.existing().file(), seen.bits(), modes, key.name()));
+    }
+    seen.identity().forEach(one -> one.remarks(Instant.now()).forEach(say));
+  }
+
+  /**
+   * Checks those keys that come from an OpenPGP file here, and leaves the others to their dealer.
+   */
+  public static List<OpenPgpIdentity> identities(List<PlanKey> keys, Consumer<String> say)
+      throws IOException, InterruptedException {
+    List<OpenPgpIdentity> identities = new ArrayList<>();
+    for (PlanKey key : keys) {
+      if (key.existed() && files(key.existing()).stream().allMatch(Files::isRegularFile)) {
         View seen = look(key.existing());
-        List<String> modes = seen.modes().stream().map(SigningMode::label).toList();
-        if (key.bits() != seen.bits() || !modes.containsAll(key.algorithms().keySet())) {
-          throw new IllegalArgumentException(
-              "%s has %d bits and can sign in modes %s: change key %s in the plan to match"
-                  .formatted(key.existing().file(), seen.bits(), modes, key.name()));
+        if (seen.openPgp()) {
+          require(key, seen, say);
+          identities.addAll(seen.identity());
         }
       }
     }
+    return identities;
+  }
+
+  private static View accepted(PlanKey.Existing existing, View key) {
+    if (!key.refused().isEmpty()) {
+      throw new IllegalArgumentException(existing.file() + " cannot be imported: " + key.refused());
+    }
+    return key;
+  }
+
+  private static List<Path> files(PlanKey.Existing existing) {
+    Path key = KeyLocation.of(Path.of(existing.file())).file();
+    return existing.passphrase().isEmpty()
+        ? List.of(key)
+        : List.of(key, Path.of(existing.passphrase()));
   }
 
   private static View look(PlanKey.Existing existing) throws IOException, InterruptedException {
@@ -89,11 +163,11 @@ public final class ExistingKey {
     if (!existing.passphrase().isEmpty()) {
       words.add(existing.passphrase());
     }
-    for (String file : words.subList(2, words.size())) {
-      if (Files.notExists(Path.of(file))) {
-        throw new NoSuchFileException(file);
+    for (Path file : files(existing)) {
+      if (Files.notExists(file)) {
+        throw new NoSuchFileException(file.toString());
       }
-      if (!Files.isRegularFile(Path.of(file))) {
+      if (!Files.isRegularFile(file)) {
         throw new IllegalArgumentException(
             file + " is a pipe or a directory, and a ceremony reads it twice: name a regular file");
       }
@@ -109,12 +183,7 @@ public final class ExistingKey {
       if (exit != 0) {
         throw new IOException(existing.file() + " could not be read, see above");
       }
-      View key = Json.read("ceremony:import", answer, View.class);
-      if (!key.refused().isEmpty()) {
-        throw new IllegalArgumentException(
-            existing.file() + " cannot be imported: " + key.refused());
-      }
-      return key;
+      return Json.read("ceremony:import", answer, View.class);
     } finally {
       process.destroyForcibly();
     }

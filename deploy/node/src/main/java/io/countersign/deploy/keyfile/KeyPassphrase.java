@@ -11,7 +11,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import org.bouncycastle.asn1.ASN1Sequence;
 
 /**
  * The passphrase of an encrypted key. Its file is read in two ways: as the visible first line, and
@@ -27,8 +26,7 @@ final class KeyPassphrase {
    * @param opener returns the key for the right passphrase, else empty
    * @throws CheckFailed {@code import:passphrase-missing}, {@code import:passphrase}
    */
-  static ASN1Sequence open(Optional<Path> file, Function<byte[], Optional<ASN1Sequence>> opener)
-      throws IOException {
+  static <T> T open(Optional<Path> file, Function<byte[], Optional<T>> opener) throws IOException {
     if (file.isEmpty()) {
       return opener
           .apply(new byte[0])
@@ -42,7 +40,7 @@ final class KeyPassphrase {
     List<byte[]> readings = List.of(SecretFile.firstLine(file.get()), upToLineFeed(file.get()));
     try {
       for (byte[] reading : readings) {
-        Optional<ASN1Sequence> key = opener.apply(reading);
+        Optional<T> key = opener.apply(reading);
         if (key.isPresent()) {
           return key.get();
         }

@@ -69,7 +69,7 @@ final class PemBlock {
   static CheckFailed damaged() {
     return new CheckFailed(
         "import:form",
-        "it is damaged or not a key file: give PKCS#8 or PKCS#1 (PEM or DER), PKCS#12, or OpenSSH's form");
+        "it is damaged or not a key file: give PKCS#8 or PKCS#1 (PEM or DER), PKCS#12, OpenPGP, or OpenSSH's form");
   }
 
   private static byte[] decode(byte[] file, int from, int to) {
@@ -91,6 +91,10 @@ final class PemBlock {
       Arrays.fill(text, (byte) 0);
       Arrays.fill(decoded, (byte) 0);
     }
+  }
+
+  static boolean contains(byte[] file, String text) {
+    return indexOf(file, ascii(text), 0) >= 0;
   }
 
   private static int indexOf(byte[] in, byte[] what, int from) {

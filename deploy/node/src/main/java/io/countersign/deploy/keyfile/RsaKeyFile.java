@@ -2,9 +2,12 @@ package io.countersign.deploy.keyfile;
 
 import static io.countersign.deploy.keyfile.PemBlock.damaged;
 
+import io.countersign.deploy.keyfile.internal.KeyLocation;
+import io.countersign.deploy.keyfile.internal.OpenPgpIdentity;
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.ImportedKey;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
@@ -36,15 +39,21 @@ public final class RsaKeyFile {
   /**
    * Reads and validates a key.
    *
+   * @param file may be followed by {@code #FINGERPRINT}, to choose among OpenPGP keys
    * @param passphrase a file whose first line is the passphrase; read only for an encrypted key
-   * @throws CheckFailed {@code import:form}, {@code import:type}, {@code import:multi-prime},
-   *     {@code import:encryption}, {@code import:passphrase}, {@code import:passphrase-missing}, or
-   *     as {@link ImportedKey#of}
+   * @throws CheckFailed {@code import:form}, {@code import:type}, {@code import:choice}, {@code
+   *     import:multi-prime}, {@code import:encryption}, {@code import:passphrase}, {@code
+   *     import:passphrase-missing}, or as {@link ImportedKey#of}
    * @throws IOException if a file cannot be read or is longer than 65536 bytes
    */
   public static ImportedKey read(Path file, Optional<Path> passphrase) throws IOException {
-    byte[] bytes = SecretFile.readText(file);
+    KeyLocation location = KeyLocation.of(file);
+    byte[] bytes = SecretFile.readText(location.file());
     try {
+      if (OpenPgpPackets.recognises(bytes) || !location.fingerprint().isEmpty()) {
+        return ImportedKey.of(
+            OpenPgpSecretKey.choose(bytes, location.fingerprint()).numbers(passphrase));
+      }
       byte[] der = PemBlock.der(bytes);
       try {
         return ImportedKey.of(
@@ -54,6 +63,33 @@ public final class RsaKeyFile {
       } finally {
         Arrays.fill(der, (byte) 0);
       }
+    } finally {
+      Arrays.fill(bytes, (byte) 0);
+    }
+  }
+
+  /** Returns true for a file of OpenPGP, whatever it holds. */
+  public static boolean isOpenPgp(Path file) throws IOException {
+    byte[] bytes = SecretFile.readText(KeyLocation.of(file).file());
+    try {
+      return OpenPgpPackets.recognises(bytes);
+    } finally {
+      Arrays.fill(bytes, (byte) 0);
+    }
+  }
+
+  /** Returns the public side of the key that {@link #read} takes, if the file is one of OpenPGP. */
+  public static Optional<OpenPgpIdentity> identity(Path file) throws IOException {
+    KeyLocation location = KeyLocation.of(file);
+    byte[] bytes = SecretFile.readText(location.file());
+    try {
+      return Optional.of(bytes)
+          .filter(OpenPgpPackets::recognises)
+          .map(own -> OpenPgpSecretKey.choose(own, location.fingerprint()))
+          .map(
+              one ->
+                  new OpenPgpIdentity(
+                      Octets.of(one.certificate().encoded()), one.key().fingerprint()));
     } finally {
       Arrays.fill(bytes, (byte) 0);
     }

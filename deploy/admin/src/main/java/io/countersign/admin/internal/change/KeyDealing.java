@@ -6,6 +6,7 @@ import io.countersign.admin.internal.ceremony.CeremonyFailure;
 import io.countersign.admin.internal.ceremony.KeyTable;
 import io.countersign.admin.internal.ceremony.Table;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.ceremony.FurtherKeys;
 import io.countersign.deploy.ceremony.TranscriptFile;
 import io.countersign.deploy.config.Endpoint;
@@ -317,6 +318,12 @@ public final class KeyDealing {
                         "an RSA key has a dealer: %s knows key %s while it generates it. An Ed25519 key has none"
                             .formatted(plan.leadOf(key), key.name())));
       }
+      List<PlanKey> here =
+          plan.keys().stream()
+              .filter(PlanKey::existed)
+              .filter(key -> updater.folder().nodeNames().contains(plan.leadOf(key)))
+              .toList();
+      ImportedCertificates.keep(updater.folder(), ExistingKey.identities(here, this::progress));
       if (table.isNeededFor(plan, mayWait)) {
         return further.transcript(table.run(file));
       }

@@ -1,23 +1,63 @@
 package io.countersign.admin.internal.change;
 
+import com.typesafe.config.ConfigUtil;
+import io.countersign.deploy.ceremony.ExistingKey;
+import io.countersign.deploy.local.LocalPlan;
+import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.key.RsaSize;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
  * A key with the admin key's devices, threshold and quorum.
  *
  * @param approvers empty for all
+ * @param imported an existing key, in place of a generated one
  */
-public record NewKey(String name, KeyType type, Purposes purposes, List<String> approvers) {
+public record NewKey(
+    String name,
+    KeyType type,
+    Purposes purposes,
+    List<String> approvers,
+    Optional<LocalPlan.Main> imported) {
+  public NewKey(String name, KeyType type, Purposes purposes, List<String> approvers) {
+    this(name, type, purposes, approvers, Optional.empty());
+  }
+
+  /** Returns this key, taken from a file on this machine, which must be that of the lead device. */
+  public NewKey importing(Path file, Optional<Path> passphrase, RingUpdater updater)
+      throws IOException, InterruptedException {
+    if (type != KeyType.RSA) {
+      throw new IllegalArgumentException("only an RSA key can be imported: leave out --type");
+    }
+    String lead = devices(updater.ring()).get(0);
+    if (!updater.folder().nodeNames().contains(lead)) {
+      throw new IllegalArgumentException(
+          "the device that deals the key reads its file, and %s is on another machine: copy the file there, and name it in a file of further keys. See 'Importing an existing key' in docs/setup/ceremony.md"
+              .formatted(lead));
+    }
+    PlanKey.Existing existing =
+        new PlanKey.Existing(
+            file.toAbsolutePath().toString(),
+            passphrase.map(path -> path.toAbsolutePath().toString()).orElse(""));
+    return new NewKey(name, type, purposes, approvers, Optional.of(ExistingKey.main(existing)));
+  }
+
+  private static List<String> devices(Ring ring) {
+    return Roster.of(ring.configuration()).devices(ring.swa().record());
+  }
+
   /** Returns a file of further keys. Its hash identifies a repeated command. */
   static String describe(List<NewKey> keys, Ring ring) {
-    List<String> devices = Roster.of(ring.configuration()).devices(ring.swa().record());
+    List<String> devices = devices(ring);
     return """
         version = 2
         ring = "%s"
@@ -37,7 +77,7 @@ public record NewKey(String name, KeyType type, Purposes purposes, List<String> 
             Name.require("key", name),
             purposes.names().size() == 1 ? purposes.field() : '"' + purposes.field() + '"',
             switch (type) {
-              case RSA -> "bits = " + RsaSize.of(ring);
+              case RSA -> imported.map(NewKey::source).orElse("bits = " + RsaSize.of(ring));
               case ED25519 -> "type = ed25519";
             },
             like.record().threshold(),
@@ -46,12 +86,23 @@ public record NewKey(String name, KeyType type, Purposes purposes, List<String> 
             approvers.isEmpty() ? "" : ", agents = " + list(approvers));
   }
 
+  private static String source(LocalPlan.Main key) {
+    String passphrase = key.existing().passphrase();
+    return "bits = %d, import = %s%s"
+        .formatted(
+            key.bits(),
+            ConfigUtil.quoteString(key.existing().file()),
+            passphrase.isEmpty()
+                ? ""
+                : ", import-passphrase-file = " + ConfigUtil.quoteString(passphrase));
+  }
+
   private static String list(List<String> names) {
     return "[\"" + String.join("\", \"", names) + "\"]";
   }
 
   String announcement() {
-    return "generating the key "
+    return (imported.isPresent() ? "adding the key " : "generating the key ")
         + name
         + ", which "
         + switch (purposes.field()) {

@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.key;
 
 import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.ImportedCertificates;
 import io.countersign.admin.internal.change.KeyDealing;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.session.Session;
@@ -62,6 +63,7 @@ public record KeyAddition(Optional<String> unlock) {
     ChangeResult result = updater.apply(change, "added keys: " + String.join(", ", keys));
     if (result.isDone()) {
       awaitShares(updater, keys);
+      ImportedCertificates.send(updater.session(), keys, updater::progress);
     }
     return result;
   }

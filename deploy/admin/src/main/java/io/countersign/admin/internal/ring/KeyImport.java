@@ -3,6 +3,8 @@ package io.countersign.admin.internal.ring;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.ceremony.ExistingKey;
+import io.countersign.deploy.keyfile.internal.KeyLocation;
+import io.countersign.deploy.keyfile.internal.OpenPgpIdentity;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.ceremony.PlanKey;
@@ -11,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The existing RSA key, if any, that becomes the key {@code main} of a new ring. */
@@ -36,7 +39,8 @@ public final class KeyImport {
    *
    * @throws AdminException if the key cannot be imported
    */
-  LocalPlan.Main main(RingPlan shape) throws IOException, InterruptedException {
+  LocalPlan.Main main(RingPlan shape, Consumer<OpenPgpIdentity> found)
+      throws IOException, InterruptedException {
     Path file = key;
     Path secret = passphrase;
     if (file == null) {
@@ -45,10 +49,11 @@ public final class KeyImport {
       }
       return LocalPlan.Main.fresh(shape);
     }
-    String name = forChildren(file);
+    KeyLocation location = KeyLocation.of(file);
+    String name = forChildren(location.file()) + location.suffix();
     try {
       return ExistingKey.main(
-          new PlanKey.Existing(name, secret == null ? "" : forChildren(secret)));
+          new PlanKey.Existing(name, secret == null ? "" : forChildren(secret)), found);
     } catch (IllegalArgumentException refused) {
       throw new AdminException(
           Reason.LOCAL, String.valueOf(refused.getMessage()).replace(name, file.toString()));

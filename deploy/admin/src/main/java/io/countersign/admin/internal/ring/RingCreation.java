@@ -3,8 +3,10 @@ package io.countersign.admin.internal.ring;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.change.ImportedCertificates;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.deploy.ceremony.RingMaking;
+import io.countersign.deploy.keyfile.internal.OpenPgpIdentity;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
@@ -12,6 +14,9 @@ import io.countersign.protocol.internal.ed25519.Sodium;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.time.Clock;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Supplier;
 
 /**
@@ -40,12 +45,15 @@ public record RingCreation(
   public void run() throws IOException, InterruptedException {
     RingPlan plan = shape.get();
     try {
-      LocalPlan.Main main = noDealer ? mainWithoutDealer() : existing.main(plan);
+      List<OpenPgpIdentity> identities = new ArrayList<>();
+      LocalPlan.Main main = noDealer ? mainWithoutDealer() : existing.main(plan, identities::add);
+      identities.forEach(one -> one.remarks(Instant.now()).forEach(here.listener()::progress));
       stages.progress("creating ring " + here.ring() + " and generating its keys");
       RingMaking making =
           new RingMaking(here.home(), details::progress, Clock.systemUTC())
               .approvedBy(people.people(here));
       RingFolder made = (noDealer ? making.withoutDealer() : making).make(plan, main);
+      ImportedCertificates.keep(made, identities);
       database.giveTo(made, here.listener());
     } finally {
       existing.forget();

@@ -55,7 +55,7 @@ final class AddKeyCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "A description of the keys, or the transcript of a finished ceremony. The key's name with --type or --purpose, or on a machine without nodes.")
+          "A description of the keys, or the transcript of a finished ceremony. The key's name with --type, --purpose or --import, or on a machine without nodes.")
   private Path file = Path.of("");
 
   @Option(
@@ -80,12 +80,29 @@ final class AddKeyCommand implements Callable<Integer> {
               + " participants.")
   private Optional<Path> output = Optional.empty();
 
+  @Option(
+      names = "--import",
+      paramLabel = "FILE",
+      description =
+          "Add one key in the same way, from an RSA private key such as 'gpg --export-secret-keys' writes. FILE#FINGERPRINT chooses among several. Anyone with a copy can sign without the ring.")
+  private Optional<Path> imported = Optional.empty();
+
+  @Option(
+      names = "--import-passphrase-file",
+      paramLabel = "FILE",
+      description = "File whose first line is the imported key's passphrase.")
+  private Optional<Path> passphrase = Optional.empty();
+
   @Mixin private UnlockOption unlock = new UnlockOption();
   @Mixin private ListenOption listen = new ListenOption();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (purpose.isPresent() || type.isPresent()) {
+    if (passphrase.isPresent() && imported.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--import-passphrase-file is for --import, name both");
+    }
+    if (purpose.isPresent() || type.isPresent() || imported.isPresent()) {
       return options.report(addOne());
     }
     if (Files.notExists(file) && Name.isValid(file.toString())) {
@@ -138,12 +155,16 @@ final class AddKeyCommand implements Callable<Integer> {
               + " docs/administer/administration.md");
     }
     try (RingUpdater updater = admin.open(options)) {
+      NewKey key = new NewKey(file.toString(), wanted, purposes, List.of());
       return new KeyAddition(unlock.mode())
           .add(
               KeyDealing.of(
                   updater,
                   options.home(),
-                  List.of(new NewKey(file.toString(), wanted, purposes, List.of())),
+                  List.of(
+                      imported.isPresent()
+                          ? key.importing(imported.get(), passphrase, updater)
+                          : key),
                   listen.address()),
               updater,
               this::dealt);

@@ -214,7 +214,7 @@ public final class JoinCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
     if ((names.contains(plan.lead()) || site.equals(plan.lead())) && !untilInputEnds) {
-      ExistingKey.require(plan);
+      ExistingKey.require(plan, Console::say);
     }
     CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
     seats.requireInTime(home, clock);

@@ -13,7 +13,7 @@ final class KeySourceOptions {
       paramLabel = "FILE",
       description =
           "Use this RSA private key as the key 'main', keeping its public key. Accepts PKCS#8"
-              + " or PKCS#1 (PEM or DER), PKCS#12 and OpenSSH keys, with 2048, 3072 or 4096 bits and e = 65537."
+              + " or PKCS#1 (PEM or DER), PKCS#12, OpenSSH and OpenPGP keys, with 2048, 3072 or 4096 bits and e = 65537."
               + " The file is not deleted, and anyone with a copy can sign without the ring.")
   private @Nullable Path key;
 

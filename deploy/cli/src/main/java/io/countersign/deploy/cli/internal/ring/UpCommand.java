@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.ring;
 
 import io.countersign.acme.internal.TrialCa;
 import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.ImportedCertificates;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.member.LocalService;
 import io.countersign.admin.internal.ring.OtherMachines;
@@ -151,6 +152,9 @@ public final class UpCommand implements Callable<Integer> {
       List<String> elsewhere = others.missing(status);
       if (!elsewhere.isEmpty()) {
         Console.say(OtherMachines.advice(elsewhere));
+      }
+      if (created) {
+        ImportedCertificates.send(session, List.of("main"), Console::say);
       }
       next.forEach(Console::say);
       int exit = provideService(created);

@@ -1,0 +1,174 @@
+package io.countersign.deploy.keyfile;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
+import java.security.spec.RSAPrivateCrtKeySpec;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.bouncycastle.bcpg.PublicKeyPacket;
+import org.bouncycastle.bcpg.RSASecretBCPGKey;
+import org.bouncycastle.bcpg.S2K;
+import org.bouncycastle.bcpg.SecretKeyPacket;
+import org.bouncycastle.openpgp.PGPException;
+import org.bouncycastle.openpgp.PGPSecretKey;
+import org.bouncycastle.openpgp.PGPSecretKeyRing;
+import org.bouncycastle.openpgp.operator.bc.BcPBESecretKeyDecryptorBuilder;
+import org.bouncycastle.openpgp.operator.bc.BcPGPDigestCalculatorProvider;
+
+/**
+ * One key or subkey of an exported OpenPGP key.
+ *
+ * @param secret empty for a stub, as of a key that is offline or on a smart card
+ */
+record OpenPgpSecretKey(
+    OpenPgpCertificate certificate, OpenPgpCertificate.Key key, Optional<PGPSecretKey> secret) {
+
+  /**
+   * Returns the key to import.
+   *
+   * @param wanted the end of its fingerprint in upper case, or empty for the only one that fits
+   */
+  static OpenPgpSecretKey choose(byte[] file, String wanted) {
+    List<OpenPgpSecretKey> all = all(OpenPgpPackets.secretRings(file));
+    List<OpenPgpSecretKey> usable =
+        all.stream()
+            .filter(one -> one.obstacle().isEmpty() && one.key.fingerprint().endsWith(wanted))
+            .toList();
+    // A primary key that only certifies is meant to stay offline, so it must be named.
+    List<OpenPgpSecretKey> fitting =
+        usable.stream().filter(one -> one.key.signs() || !wanted.isEmpty()).toList();
+    if (fitting.size() == 1) {
+      return fitting.get(0);
+    }
+    String problem =
+        !usable.isEmpty()
+            ? "choose a key, by adding #FINGERPRINT to the file's name"
+            : wanted.isEmpty()
+                ? "none of its keys can be imported"
+                : "it has no key " + wanted + " that can be imported";
+    throw new CheckFailed(
+        "import:choice",
+        all.stream()
+            .map(OpenPgpSecretKey::line)
+            .collect(Collectors.joining("\n  ", problem + ". It holds:\n  ", "")));
+  }
+
+  private static List<OpenPgpSecretKey> all(List<PGPSecretKeyRing> rings) {
+    if (rings.stream()
+        .anyMatch(ring -> ring.getPublicKey().getVersion() != PublicKeyPacket.VERSION_4)) {
+      throw new CheckFailed("import:type", "only OpenPGP keys of version 4 can be imported");
+    }
+    Map<String, OpenPgpCertificate> certificates = new LinkedHashMap<>();
+    try {
+      for (PGPSecretKeyRing ring : rings) {
+        OpenPgpCertificate one = OpenPgpCertificate.of(ring.toCertificate());
+        certificates.merge(one.primary().fingerprint(), one, OpenPgpCertificate::merge);
+      }
+    } catch (FormatException | IllegalArgumentException e) {
+      throw OpenPgpPackets.damaged();
+    }
+    return certificates.values().stream()
+        .flatMap(
+            one ->
+                one.keys().stream()
+                    .map(key -> new OpenPgpSecretKey(one, key, secretOf(key, rings))))
+        .toList();
+  }
+
+  private static Optional<PGPSecretKey> secretOf(
+      OpenPgpCertificate.Key key, List<PGPSecretKeyRing> rings) {
+    return rings.stream()
+        .map(ring -> ring.getSecretKey(key.packet().getFingerprint()))
+        .filter(
+            one ->
+                one != null
+                    && !one.isPrivateKeyEmpty()
+                    && (one.getS2K() == null || one.getS2K().getType() != S2K.GNU_DUMMY_S2K))
+        .findFirst();
+  }
+
+  private Optional<String> obstacle() {
+    if (key.binding().isEmpty()) {
+      return Optional.of("has no valid self-signature");
+    }
+    if (key.revocation().isPresent()) {
+      return Optional.of("is revoked");
+    }
+    if (!key.signs() && !key.isPrimary()) {
+      return Optional.of("is not for signing");
+    }
+    if (key.material().filter(RSAPublicKey.class::isInstance).isEmpty()) {
+      return Optional.of("is not RSA");
+    }
+    return secret.isEmpty() ? Optional.of("has its secret elsewhere") : Optional.empty();
+  }
+
+  String line() {
+    return "%s: %s of '%s' from %s, which %s"
+        .formatted(
+            key.fingerprint(),
+            key.isPrimary() ? "primary key" : "subkey",
+            certificate.userIds().stream()
+                .map(id -> Name.printable(id.text()))
+                .findFirst()
+                .orElse(""),
+            LocalDate.ofInstant(key.created(), ZoneOffset.UTC),
+            obstacle().orElse(key.signs() ? "signs" : "only certifies"));
+  }
+
+  RSAPrivateCrtKeySpec numbers(Optional<Path> passphrase) throws IOException {
+    RSASecretBCPGKey own =
+        secret.orElseThrow().getS2KUsage() == SecretKeyPacket.USAGE_NONE
+            ? opened(new byte[0]).orElseThrow(OpenPgpPackets::damaged)
+            : KeyPassphrase.open(passphrase, this::opened);
+    RSAPublicKey known = (RSAPublicKey) key.material().orElseThrow();
+    BigInteger none = BigInteger.ZERO;
+    return new RSAPrivateCrtKeySpec(
+        known.getModulus(),
+        known.getPublicExponent(),
+        own.getPrivateExponent(),
+        own.getPrimeP(),
+        own.getPrimeQ(),
+        none,
+        none,
+        none);
+  }
+
+  private Optional<RSASecretBCPGKey> opened(byte[] passphrase) {
+    char[] characters = KeyPassphrase.characters(passphrase);
+    try {
+      return Optional.of(
+          (RSASecretBCPGKey)
+              secret
+                  .orElseThrow()
+                  .extractPrivateKey(
+                      new BcPBESecretKeyDecryptorBuilder(new BcPGPDigestCalculatorProvider())
+                          .build(characters))
+                  .getPrivateKeyDataPacket());
+    } catch (PGPException | RuntimeException wrong) {
+      return Optional.empty();
+    } catch (OutOfMemoryError argon2) {
+      throw new CheckFailed(
+          "import:encryption", "opening it takes too much memory: export it without a passphrase");
+    } finally {
+      Arrays.fill(characters, '\0');
+    }
+  }
+
+  @Override
+  public String toString() {
+    return key.fingerprint();
+  }
+}

@@ -1,0 +1,49 @@
+package io.countersign.deploy.keyfile.internal;
+
+import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.security.PublicKey;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.bouncycastle.bcpg.HashAlgorithmTags;
+
+/**
+ * The public side of an OpenPGP key that is imported.
+ *
+ * @param fingerprint of the primary key or a subkey of the certificate
+ */
+public record OpenPgpIdentity(Octets certificate, String fingerprint) {
+  private OpenPgpCertificate parsed() {
+    return OpenPgpCertificate.readAll(certificate.toByteArray()).get(0);
+  }
+
+  public PublicKey key() {
+    return parsed().find(fingerprint).orElseThrow().material().orElseThrow();
+  }
+
+  /** Says which key this is, and why verifiers may reject it. */
+  public List<String> remarks(Instant now) {
+    OpenPgpCertificate whole = parsed();
+    OpenPgpCertificate.Key key = whole.find(fingerprint).orElseThrow();
+    List<String> remarks = new ArrayList<>();
+    remarks.add(
+        "importing the OpenPGP "
+            + (key.isPrimary() ? "" : "subkey " + fingerprint + " of the ")
+            + "key "
+            + whole.primary().fingerprint());
+    if (whole.keys().size() > 1) {
+      remarks.add("the ring takes only that one: keep the secrets of the certificate's other keys");
+    }
+    key.lapse(now)
+        .ifPresent(lapse -> remarks.add("warning: it " + lapse + ". Extend it before it signs"));
+    if (Stream.of(whole.primary(), key)
+        .flatMap(one -> one.binding().stream())
+        .anyMatch(one -> one.getHashAlgorithm() == HashAlgorithmTags.SHA1)) {
+      remarks.add(
+          "warning: its self-signature uses SHA-1, which sq and newer releases of apt reject. Set its expiry again, which renews that signature");
+    }
+    return remarks;
+  }
+}
