@@ -87,7 +87,7 @@ record JobRoutes(
                       requireValidToken(job);
                       return records.showToCard(sequence);
                     })),
-        new OpenPgpRoutes(asker.system(), setup.ring()).read(),
+        new OpenPgpRoutes(asker.system(), setup.ring()).read(() -> requireValidToken(job)),
         path("formats", () -> Routes.onGet(() -> formats(job))),
         path("requests", () -> Routes.onGet(() -> list(request, job))),
         path("requests", () -> Routes.onPost(() -> submitOne(request, job))),

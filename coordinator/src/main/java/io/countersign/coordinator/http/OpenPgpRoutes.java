@@ -26,9 +26,19 @@ record OpenPgpRoutes(ActorSystem<?> system, Ring ring) {
 
   /** Returns the route of {@code GET keys/NAME/openpgp}. */
   Route read() {
+    return read(() -> {});
+  }
+
+  /** As {@link #read()}, after a check of the caller. */
+  Route read(Runnable check) {
     return path(
         segment("keys").slash(segment()).slash(PATH),
-        name -> Routes.onGet(() -> show(Routes.key(ring, name))));
+        name ->
+            Routes.onGet(
+                () -> {
+                  check.run();
+                  return show(Routes.key(ring, name));
+                }));
   }
 
   private CompletionStage<HttpResponse> show(Ring.KeySet key) {

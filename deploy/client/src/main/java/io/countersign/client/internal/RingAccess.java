@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /**
@@ -34,7 +35,7 @@ public final class RingAccess implements AutoCloseable {
   private static final int NOT_FOUND = 404;
 
   private final Clock clock = Clock.systemUTC();
-  private final Path directory;
+  private final Optional<Path> directory;
   private final String requester;
   private final Ring ring;
   private final RecordFiles records;
@@ -56,7 +57,7 @@ public final class RingAccess implements AutoCloseable {
       RecordFiles records,
       TlsKeys tls,
       IdentitySigner identity) {
-    this.directory = directory;
+    this.directory = Optional.of(directory);
     this.requester = requester;
     this.ring = ring;
     this.records = records;
@@ -83,7 +84,7 @@ public final class RingAccess implements AutoCloseable {
       BiFunction<String, String, CoordinatorConnection> connect,
       JobTokens job,
       IdentitySigner identity) {
-    this.directory = directory;
+    this.directory = Optional.empty();
     this.requester = requester;
     this.ring = ring;
     this.records = new RecordFiles(directory.resolve("record.jws"));
@@ -147,7 +148,8 @@ public final class RingAccess implements AutoCloseable {
     return ring;
   }
 
-  public Path directory() {
+  /** Returns the requester's own directory. A CI job has none. */
+  public Optional<Path> directory() {
     return directory;
   }
 

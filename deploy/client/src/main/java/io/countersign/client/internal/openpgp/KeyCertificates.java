@@ -106,13 +106,23 @@ public record KeyCertificates(RingAccess access) {
     if (kept.isPresent() && !kept.equals(stored)) {
       try {
         return Optional.of(put(name, kept.get(), /* replace= */ false));
-      } catch (ClientException | FormatException notTaken) {
-        if (stored.isEmpty() || (notTaken instanceof ClientException e && e.transientFailure())) {
+      } catch (FormatException damaged) {
+        if (stored.isEmpty()) {
+          throw new FormatException(
+              "this requester's copy of the OpenPGP certificate of key %s is damaged: run 'countersign key openpgp set %<s CERT'"
+                  .formatted(name));
+        }
+      } catch (ClientException notTaken) {
+        if (stored.isEmpty() || notTaken.transientFailure()) {
           return Optional.of(checked(key, kept.get()));
         }
       }
     }
     return stored.isEmpty() ? stored : Optional.of(checked(key, stored.get()));
+  }
+
+  public static byte[] armored(Octets certificate) throws IOException {
+    return Armor.encode(certificate.toByteArray());
   }
 
   private Optional<Octets> fetch(String key) throws InterruptedException {
@@ -158,15 +168,19 @@ public record KeyCertificates(RingAccess access) {
 
   private Octets checked(SigningKey key, Octets certificate) throws IOException {
     OpenPgpCertificate.Key unused = placeOf(key, certificate);
-    if (!kept(key).equals(Optional.of(certificate)) && Files.isWritable(access.directory())) {
-      write(file(access.directory(), key.publicKey()), certificate);
+    Optional<Path> writable = access.directory().filter(Files::isWritable);
+    if (writable.isPresent() && !kept(key).equals(Optional.of(certificate))) {
+      write(file(writable.get(), key.publicKey()), certificate);
     }
     return certificate;
   }
 
   private Optional<Octets> kept(SigningKey key) throws IOException {
-    Path file = file(access.directory(), key.publicKey());
-    return Files.exists(file) ? Optional.of(Octets.of(Files.readAllBytes(file))) : Optional.empty();
+    Optional<Path> file =
+        access.directory().map(own -> file(own, key.publicKey())).filter(Files::exists);
+    return file.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Octets.of(Files.readAllBytes(file.get())));
   }
 
   /** The temporary file has a unique name, because several commands may write at once. */
