@@ -122,7 +122,7 @@ final class RequestCheck {
     Ring.KeySet key = key(request);
     requireKeyAllows(request, key.record());
     // Before the quorum, which does not say why each rule fails.
-    new RuleCharges(agent.name(), rules()).of(request);
+    new RuleCharges(agent.name(), rules()).of(request, Optional.ofNullable(ask.content()));
     quorum(request).requireEntitled(agent);
     requireDocument(signed, key, ask.content());
     requireLimits(signed, key, ask.content(), now);
@@ -254,7 +254,7 @@ final class RequestCheck {
     SignedRequest signed = verified.signed();
     return Mandate.isMandate(signed.request())
         ? charges.of(Mandate.of(signed, verified.content().orElseThrow()))
-        : charges.of(signed.request());
+        : charges.of(signed.request(), verified.content());
   }
 
   private void requireLimits(

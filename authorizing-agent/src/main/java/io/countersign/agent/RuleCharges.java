@@ -1,13 +1,18 @@
 package io.countersign.agent;
 
+import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Grant;
+import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 
 /**
@@ -20,8 +25,8 @@ import java.util.StringJoiner;
 record RuleCharges(String agent, List<MachineRule> rules) {
   private static final String CHECK = "approval:rule";
 
-  Map<MachineRule, Integer> of(SigningRequest request) {
-    return rules.isEmpty() ? Map.of() : Map.of(first(request, "this"), 1);
+  Map<MachineRule, Integer> of(SigningRequest request, Optional<Octets> content) {
+    return rules.isEmpty() ? Map.of() : Map.of(first(request, content, "this"), 1);
   }
 
   /** A grant's documents are not known yet, so all count under every rule that could cover one. */
@@ -30,8 +35,14 @@ record RuleCharges(String agent, List<MachineRule> rules) {
     if (rules.isEmpty()) {
       return charges;
     }
-    for (SigningRequest entry : mandate.entries()) {
-      charges.merge(first(entry, "the entry " + entry.name()), 1, Integer::sum);
+    if (mandate.terms() instanceof Batch batch) {
+      for (int slot = 0; slot < batch.slots(); slot++) {
+        SigningRequest entry = mandate.entries().get(slot);
+        charges.merge(
+            first(entry, batch.entries().get(slot).enclosed(), "the entry " + entry.name()),
+            1,
+            Integer::sum);
+      }
     }
     if (mandate.terms() instanceof Grant grant) {
       for (String purpose : grant.purposes()) {
@@ -52,10 +63,24 @@ record RuleCharges(String agent, List<MachineRule> rules) {
     return found;
   }
 
-  private MachineRule first(SigningRequest request, String what) {
+  private Optional<String> keySignatureMismatch(MachineRule rule, String key) {
+    if (rules.stream().anyMatch(one -> one.rebuilt() && one.allowsKey(key))) {
+      return Optional.of("a signature over an OpenPGP key, which no build can confirm");
+    }
+    return rules.containsAll(TrialRules.EVERYTHING)
+            || rule.names().stream().anyMatch(pattern -> pattern.startsWith(KeySignatures.NAME))
+        ? Optional.empty()
+        : Optional.of(
+            "a signature over an OpenPGP key, unless its names list '" + KeySignatures.NAME + "*'");
+  }
+
+  private MachineRule first(SigningRequest request, Optional<Octets> content, String what) {
     StringJoiner reasons = new StringJoiner("; ", agent + " may not approve " + what + ": ", "");
     for (int i = 0; i < rules.size(); i++) {
       String mismatch = rules.get(i).mismatch(request).orElse(null);
+      if (mismatch == null && KeySignatures.isOne(request, content)) {
+        mismatch = keySignatureMismatch(rules.get(i), request.key()).orElse(null);
+      }
       if (mismatch == null) {
         return rules.get(i);
       }

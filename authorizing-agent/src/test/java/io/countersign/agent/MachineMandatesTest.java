@@ -6,16 +6,21 @@ import static io.countersign.agent.Asking.RING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.agent.internal.Builds;
+import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.testing.TestKeySignatures;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AskApproval;
 import io.countersign.protocol.wire.AgentProtocol.Declined;
 import java.util.List;
@@ -40,9 +45,13 @@ class MachineMandatesTest {
   }
 
   private List<Effect> ask(Mandate mandate) {
+    return ask(mandate.parent(), mandate.content());
+  }
+
+  private List<Effect> ask(SignedRequest request, Octets content) {
     AgentCore core =
         new AgentCore(ring, ring.agent(AGENT).orElseThrow(), policy, AgentLimits.DEFAULT, builds);
-    AskApproval ask = Asking.ask(mandate.parent(), mandate.content().toByteArray());
+    AskApproval ask = Asking.ask(request, content.toByteArray());
     Step step = core.step(memory, new Input.Asked(TestRing.COORDINATOR, ask, List.of(), NOW));
     memory = step.memory();
     return step.effects();
@@ -71,6 +80,43 @@ class MachineMandatesTest {
     rules(rule("*.jar", 0), rule("*.pom", 0));
     approves(MAKE.batch("a.jar", "a.pom"));
     declines(MAKE.batch("a.jar", "a.exe"), true, "the entry a.exe: rule 1 excludes");
+  }
+
+  private static Mandate enclosing(String name, int type) {
+    Octets bytes = TestKeySignatures.ofType(type);
+    return MAKE.of(
+        Batch.PURPOSE,
+        Batch.of(
+            List.of(
+                new Batch.Entry(
+                    name,
+                    "document",
+                    TestMandates.entry(name).alg(),
+                    bytes.length(),
+                    bytes.sha256().hex(),
+                    bytes))));
+  }
+
+  @Test
+  void aSignatureOverAnOpenPgpKeyNeedsARuleThatNamesIt() {
+    String first = "OpenPGP key certification of main";
+    rules(rule("*", 0));
+    for (Mandate one :
+        List.of(
+            MAKE.batch(TestKeySignatures.NAME), enclosing("a.jar", 0x13), enclosing(first, 0x20))) {
+      declines(one, true, "a signature over an OpenPGP key");
+    }
+    Octets alone = TestKeySignatures.ofType(0x18);
+    assertThat(ask(MAKE.parent(TestRing.MAIN, "document", alone), alone).toString())
+        .contains("a signature over an OpenPGP key");
+    approves(enclosing(first, 0x13));
+    approves(enclosing("keyring.gpg", 0x00));
+
+    rules(rule("*", 0), rule("OpenPGP key signature: *", 1));
+    approves(enclosing(TestKeySignatures.NAME, 0x18));
+    declines(enclosing(TestKeySignatures.NAME, 0x19), false, "rule 2 allows 1 per hour");
+    rules(TrialRules.EVERYTHING.toArray(MachineRule[]::new));
+    approves(enclosing(TestKeySignatures.NAME, 0x28));
   }
 
   @Test
@@ -126,5 +172,6 @@ class MachineMandatesTest {
     builds = question -> new Builds.Finding(Builds.State.MATCHES, "");
     assertThat(approves(batch).comment()).isEqualTo("matches the build at agents-1");
     declines(MAKE.grant(1), true, "and so no grant");
+    declines(MAKE.batch(TestKeySignatures.NAME + ".rpm"), true, "OpenPGP key, which no build");
   }
 }

@@ -26,6 +26,7 @@ import io.countersign.protocol.evidence.internal.request.MandateEnd;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.testing.TestDelegation;
+import io.countersign.protocol.testing.TestKeySignatures;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
@@ -249,6 +250,29 @@ class MandateDeviceTest {
   void refusesAnotherPurposeThanTheGranted() {
     Mandate other = MAKE.of(Grant.PURPOSE, MAKE.terms(TestRing.REQUESTER, "jws", 1800, 1));
     assertRefuses(device, use(other, "a.jar", 0), Code.BAD_REQUEST, "mandate:purpose");
+  }
+
+  @Test
+  void noGrantCoversASignatureOverAnOpenPgpKey() {
+    assertRefuses(
+        device, use(GRANT, TestKeySignatures.NAME, 0), Code.BAD_REQUEST, "mandate:purpose");
+    TestMandates.Draft draft = MAKE.use(GRANT, "a.jar");
+    draft.content = TestKeySignatures.ofType(0x18);
+    SignedRequest file = draft.sign();
+    TestAttempt attempt = attempt(GRANT, file, 0);
+    Prepare prepare =
+        new Prepare(
+            file.id(),
+            file.jws().text(),
+            draft.content,
+            attempt.plan(),
+            attempt.hash(),
+            Bench.approvals(GRANT.parent(), 1));
+    assertRefuses(
+        device,
+        new PrepareUse(prepare, TestMandates.slot(GRANT, 0)),
+        Code.BAD_REQUEST,
+        "mandate:purpose");
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
@@ -147,6 +148,9 @@ final class Submissions {
     }
     List<SignedApproval> approvals;
     try {
+      if (isUse && body.slot().isEmpty()) {
+        KeySignatures.requireGrantable(signed.request(), body.content());
+      }
       Admission.limits(signed, body.content(), setup.ring(), setup.clock().instant());
       approvals =
           Admission.approvals(body.approvals(), signed, setup.ring(), setup.clock().instant());

@@ -77,7 +77,7 @@ public record TestMandates(TestRing made, Instant now) {
     public long notBefore = now.getEpochSecond();
     public long notAfter;
     public String nonce;
-    private final Octets content;
+    public Octets content;
 
     private Draft(String name, Octets content, long notAfter, String nonce) {
       this.name = name;

@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
 import io.countersign.protocol.evidence.internal.key.SigningModes;
+import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.member.MemberCertificate;
@@ -97,6 +98,9 @@ public final class PrepareChecks {
         mandate
             .map(one -> Use.grantSlot(one.parent().request(), use.orElseThrow().slot()))
             .orElse(OptionalInt.empty());
+    if (grantSlot.isPresent()) {
+      KeySignatures.requireGrantable(request.request(), Optional.ofNullable(prepare.content()));
+    }
     HeaderHash header = header(request, key, index, record, prepare, grantSlot);
     return new Checked(request, key, index, prepare.plan(), header, mandate, grantSlot);
   }
