@@ -13,6 +13,7 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.server.Route;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.assessment.OpenPgpKeys;
 import io.countersign.coordinator.internal.history.HistoryPager.Sight;
 import io.countersign.coordinator.internal.status.Activity;
 import io.countersign.coordinator.internal.status.Expiries;
@@ -131,7 +132,11 @@ record OverviewRoutes(
             authority.authorities(),
             (given, authorities) ->
                 Expiries.of(setup.ring().snapshot(), given, authorities, setup.clock().instant()))
-        .thenCombine(new OpenPgpRoutes(asker.system(), setup.ring()).keys(), Expiries::with)
+        .thenCombine(
+            new OpenPgpRoutes(asker.system(), setup.ring())
+                .keys()
+                .exceptionally(reportedByStatus -> OpenPgpKeys.NONE),
+            Expiries::with)
         .thenApply(Routes::ok);
   }
 }

@@ -59,15 +59,19 @@ public record OpenPgpStore(CaStorage storage, Ring ring, Log log) {
 
   public Optional<Entry> get(Ring.KeySet key) throws IOException {
     try {
-      return storage
-          .read(FOLDER, nameOf(key.verificationKey()))
-          .map(json -> Json.read(CHECK, json, Entry.class));
+      return stored(key);
     } catch (EvidenceException e) {
       throw new IOException(
           "the OpenPGP certificate of key %s is damaged: run 'countersign key openpgp set %<s CERT --replace'"
               .formatted(key.name()),
           e);
     }
+  }
+
+  private Optional<Entry> stored(Ring.KeySet key) throws IOException {
+    return storage
+        .read(FOLDER, nameOf(key.verificationKey()))
+        .map(json -> Json.read(CHECK, json, Entry.class));
   }
 
   public OpenPgpKeys keys() throws IOException {
@@ -114,10 +118,10 @@ public record OpenPgpStore(CaStorage storage, Ring ring, Log log) {
         try {
           write(
               other,
-              merge(reader, other, get(other), entry.certificate(), /* mayDate= */ false),
+              merge(reader, other, stored(other), entry.certificate(), /* mayDate= */ false),
               requester);
         } catch (EvidenceException ignored) {
-          // That key has another identity, which changes only when it is named.
+          // That key has another identity or a damaged entry, which changes only when it is named.
         }
       }
     }
@@ -178,6 +182,6 @@ public record OpenPgpStore(CaStorage storage, Ring ring, Log log) {
         "request:rights",
         "this change of a certificate needs the right to use key "
             + key
-            + ": ask an administrator to make it");
+            + ": run it as a requester who has that");
   }
 }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.PublicKey;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +34,7 @@ public record KeyCertificates(RingAccess access) {
 
   /** Returns a key as a format needs it. */
   public SigningKey forFormat(String key, String format) throws IOException, InterruptedException {
-    return FORMATS.stream().anyMatch(format::equalsIgnoreCase) ? identity(key) : access.key(key);
+    return isOpenPgp(format) ? identity(key) : access.key(key);
   }
 
   /** Returns a key with its OpenPGP creation time. Only an imported key's is fetched. */
@@ -113,12 +114,53 @@ public record KeyCertificates(RingAccess access) {
                   .formatted(name));
         }
       } catch (ClientException notTaken) {
-        if (stored.isEmpty() || notTaken.transientFailure()) {
-          return Optional.of(checked(key, kept.get()));
-        }
+        return Optional.of(
+            checked(
+                key, stored.isEmpty() ? kept.get() : reconciled(key, kept.get(), stored.get())));
       }
     }
     return stored.isEmpty() ? stored : Optional.of(checked(key, stored.get()));
+  }
+
+  /** An older backup must neither drop a revocation nor change a fingerprint unnoticed. */
+  private static Octets reconciled(SigningKey key, Octets kept, Octets stored) {
+    OpenPgpCertificate.Key known = placeOf(key, kept);
+    OpenPgpCertificate.Key offered = placeOf(key, stored);
+    if (!known.created().equals(offered.created()) && !known.created().equals(key.created())) {
+      throw new FormatException(
+          "this requester knows key %s as OpenPGP key %s, and the coordinator as %s: give the published key to 'countersign key openpgp set %1$s CERT', with --replace if the coordinator is wrong"
+              .formatted(key.name(), known.fingerprint(), offered.fingerprint()));
+    }
+    OpenPgpCertificate own = holding(key, kept);
+    OpenPgpCertificate theirs = holding(key, stored);
+    return known.created().equals(offered.created())
+            && own.primary().fingerprint().equals(theirs.primary().fingerprint())
+        ? Octets.of(theirs.merge(own).encoded())
+        : stored;
+  }
+
+  /** As {@link #get}, for advice: empty if it cannot be had. */
+  public Optional<Octets> ifAvailable(String name) throws InterruptedException {
+    try {
+      return get(name);
+    } catch (IOException | ClientException | FormatException unavailable) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns a warning if the key's certificate makes verifiers of this format reject it. */
+  public Optional<String> warning(String name, String format, Instant now)
+      throws InterruptedException {
+    return (isOpenPgp(format) ? ifAvailable(name) : Optional.<Octets>empty())
+        .flatMap(certificate -> placeOf(access.key(name), certificate).lapse(now))
+        .map(
+            why ->
+                "warning: OpenPGP key %s %s, so verifiers will reject the signature"
+                    .formatted(name, why));
+  }
+
+  private static boolean isOpenPgp(String format) {
+    return FORMATS.stream().anyMatch(format::equalsIgnoreCase);
   }
 
   public static byte[] armored(Octets certificate) throws IOException {

@@ -45,7 +45,9 @@ class KeyCertificatesTest {
   @TempDir private Path folder;
   private HttpsServer coordinator;
   private KeyCertificates certificates;
+  private KeyPair pair;
   private Octets published;
+  private volatile boolean refuses;
   private volatile Optional<Octets> stored = Optional.empty();
   private volatile int status = 200;
 
@@ -77,13 +79,13 @@ class KeyCertificatesTest {
                 new RecordFiles(folder.resolve("ring.jws")),
                 TlsKeys.read(keystore, passphrase),
                 made.identity(TestRing.REQUESTER)));
-    published =
-        certify(
-            agents.stream()
-                .map(made::card)
-                .filter(one -> one.getPublic().equals(certificates.access().key("old").publicKey()))
-                .findFirst()
-                .orElseThrow());
+    pair =
+        agents.stream()
+            .map(made::card)
+            .filter(one -> one.getPublic().equals(certificates.access().key("old").publicKey()))
+            .findFirst()
+            .orElseThrow();
+    published = certify(MADE, "old@example.org");
   }
 
   @AfterEach
@@ -91,12 +93,12 @@ class KeyCertificatesTest {
     coordinator.stop(0);
   }
 
-  private static Octets certify(KeyPair pair) throws Exception {
+  private Octets certify(Instant created, String userId) throws Exception {
     var own =
         new KeyCertification(
-            new SigningKey("old", pair.getPublic(), List.of("document"), MADE),
+            new SigningKey("old", pair.getPublic(), List.of("document"), created),
             SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256,
-            "old@example.org");
+            userId);
     Signature rsa = Signature.getInstance("SHA256withRSA");
     rsa.initSign(pair.getPrivate());
     rsa.update(own.toBeSigned().content().orElseThrow().toByteArray());
@@ -106,10 +108,11 @@ class KeyCertificatesTest {
 
   private void answer(HttpExchange exchange) throws IOException {
     byte[] sent = exchange.getRequestBody().readAllBytes();
-    if (sent.length > 0 && status == 200) {
+    if (sent.length > 0 && status == 200 && !refuses) {
       stored = Optional.of(Json.read("api", sent, Upload.class).certificate());
     }
-    int code = status == 200 && stored.isEmpty() ? 404 : status;
+    int reading = status == 200 && stored.isEmpty() ? 404 : status;
+    int code = sent.length > 0 && refuses ? 403 : reading;
     byte[] body =
         Json.write(
             code == 200 ? Map.of("certificate", stored.orElseThrow()) : Map.of("code", "failed"));
@@ -152,5 +155,20 @@ class KeyCertificatesTest {
         .hasMessageContaining("upgrade it");
     KeyCertificates.keep(folder.resolve("client.conf"), listed.publicKey(), published);
     assertThat(certificates.identity("old").created()).isEqualTo(MADE);
+  }
+
+  @Test
+  void aRefusedCopyIsKeptAndAFingerprintChangesOnlyAwayFromTheRecordsDate() throws Exception {
+    refuses = true;
+    Octets byRecord = certify(certificates.access().key("old").created(), "ring@example.org");
+    stored = Optional.of(byRecord);
+    assertThat(certificates.get("old")).contains(byRecord);
+    stored = Optional.of(published);
+    assertThat(certificates.get("old")).contains(published);
+    stored = Optional.of(byRecord);
+    assertThatThrownBy(() -> certificates.get("old")).hasMessageContaining("this requester knows");
+    stored = Optional.of(certify(MADE, "second@example.org"));
+    byte[] merged = certificates.get("old").orElseThrow().toByteArray();
+    assertThat(OpenPgpCertificate.readAll(merged).get(0).userIds()).hasSize(2);
   }
 }

@@ -195,10 +195,7 @@ public final class SignCommand implements PlainCommand {
       }
       Ring.KeySet keySet = chooseKey(session);
       algorithm = fitted(algorithm, keySet);
-      SigningKey signer =
-          format.isEmpty()
-              ? session.access().key(key)
-              : new KeyCertificates(session.access()).forFormat(key, format.get().name());
+      SigningKey signer = signer(session, format.map(FileFormat::name).orElse(""));
       if (sources.size() > 1) {
         List<FileJob> jobs = new ArrayList<>();
         for (int i = 0; i < sources.size(); i++) {
@@ -226,6 +223,13 @@ public final class SignCommand implements PlainCommand {
             session, new FormatJob(session, source.argument(), one, targets.get(0), true));
       }
     }
+  }
+
+  private SigningKey signer(SigningSession session, String format)
+      throws IOException, InterruptedException {
+    KeyCertificates certificates = new KeyCertificates(session.access());
+    certificates.warning(key, format, Instant.now()).ifPresent(Console::say);
+    return certificates.forFormat(key, format);
   }
 
   private Ring.KeySet chooseKey(SigningSession session) {
