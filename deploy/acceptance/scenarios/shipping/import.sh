@@ -14,3 +14,8 @@ END
 says 0 'keeps its OpenPGP fingerprint' cs key add keys.conf --wait "$limit"
 must cs sign widget.rpm --as rpm --key old --wait "$limit"
 must rpm_accepts locked-public.asc widget-signed.rpm
+says 1 'key main is in none' cs key openpgp set main locked-public.asc
+says 0 "$subkey" cs key openpgp set old locked-public.asc
+says 1 'leave out --user-id' cs key public old --as openpgp --user-id old@example.org
+must cs key public old --as openpgp -o stored.asc
+must rpm_accepts stored.asc widget-signed.rpm

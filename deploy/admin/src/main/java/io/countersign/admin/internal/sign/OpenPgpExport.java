@@ -4,13 +4,18 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.ClientException;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.client.internal.openpgp.KeyCertification;
+import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.client.internal.openpgp.OpenPgpKey;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -24,16 +29,45 @@ import java.util.Optional;
 public final class OpenPgpExport {
   private final Session session;
   private final KeyCertification certification;
+  private final boolean isFirst;
 
-  public OpenPgpExport(Session session, Ring.KeySet key, String userId) {
+  public OpenPgpExport(Session session, Ring.KeySet key, String userId)
+      throws IOException, InterruptedException {
     if (key.deleted()) {
       throw new AdminException(
           Reason.LOCAL,
           "key " + key.name() + " was deleted and cannot certify itself: use --as pem");
     }
     this.session = session;
+    KeyCertificates certificates = new KeyCertificates(session.access());
+    Optional<Octets> known =
+        key.record().imported()
+            ? certificates.get(key.name())
+            : certificates.ifAvailable(key.name());
+    if (known.filter(OpenPgpExport::saysMore).isPresent()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "key %s has an OpenPGP certificate with an expiry, a subkey or a revocation, which a new one would lack: leave out --user-id to print it, or see 'countersign key openpgp add-user-id'"
+              .formatted(key.name()));
+    }
+    // Only such a ring demands a certificate of an imported key.
+    this.isFirst =
+        key.record().imported()
+            && known.isEmpty()
+            && Feature.SAFE_DEFAULTS.in(session.ring().formatVersion());
     this.certification =
-        new KeyCertification(session.access().key(key.name()), algorithm(key), userId);
+        new KeyCertification(
+            known.isEmpty()
+                ? session.access().key(key.name())
+                : KeyCertificates.dated(session.ring(), key, known),
+            algorithm(key),
+            userId);
+  }
+
+  private static boolean saysMore(Octets certificate) {
+    return OpenPgpCertificate.readAll(certificate.toByteArray()).get(0).keys().stream()
+        .anyMatch(
+            one -> !one.isPrimary() || one.expires().isPresent() || one.revocation().isPresent());
   }
 
   /** Returns the PKCS#1 v1.5 algorithm with the shortest hash that the key allows. */
@@ -90,7 +124,9 @@ public final class OpenPgpExport {
                   Reason.INTEGRITY,
                   "the .pending file is for another request: delete it to start again");
             }
-            sink.accept(certification.attach(signed.signature()));
+            byte[] armored = certification.attach(signed.signature());
+            store(Octets.of(armored));
+            sink.accept(armored);
           }
         };
     return new JobSigning(session, options, wait)
@@ -102,5 +138,20 @@ public final class OpenPgpExport {
     String id = certification.toBeSigned().digest().hex().substring(0, 16);
     return JobSigning.pendingFile(target)
         .orElse(session.config().folder().resolve("openpgp-" + id + PendingFile.SUFFIX));
+  }
+
+  /** Makes the result the key's certificate, unless it has one. */
+  private void store(Octets armored) throws IOException, InterruptedException {
+    KeyCertificates certificates = new KeyCertificates(session.access());
+    String key = certification.key().name();
+    try {
+      if (certificates.get(key).isEmpty()) {
+        Octets unused = certificates.put(key, armored, /* replace= */ false);
+      }
+    } catch (ClientException notTaken) {
+      if (isFirst) {
+        throw notTaken;
+      }
+    }
   }
 }

@@ -8,6 +8,7 @@ import io.countersign.admin.internal.sign.OpenPgpExport;
 import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.formats.PublicKeys;
 import io.countersign.client.internal.minisign.MinisignFormat;
+import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Print a public key.",
       "The key comes from the pinned configuration record.",
-      "An OpenPGP key carries its own signature, so --as openpgp makes a request that the key's"
+      "An OpenPGP key carries its own signature, so --user-id makes a request that the key's"
           + " approvers decide. It exits with 4 while they do; repeat the command later.",
       "Example: countersign key public main --as openpgp --user-id 'Example <release@example.org>'"
           + " -o release.asc"
@@ -61,7 +62,8 @@ final class PublicKeyCommand implements Callable<Integer> {
   @Option(
       names = "--user-id",
       paramLabel = "TEXT",
-      description = "With --as openpgp: the key's name and mail address.")
+      description =
+          "With --as openpgp: the key's name and mail address (default: print the certificate that the ring has).")
   private String userId = "";
 
   @Option(
@@ -82,12 +84,8 @@ final class PublicKeyCommand implements Callable<Integer> {
           ExitCode.LOCAL, "--as is pem, der, jwk, ssh, minisign or openpgp, got '" + form + "'");
     }
     boolean openPgp = form.equals("openpgp");
-    if (openPgp == userId.isEmpty()) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          openPgp
-              ? "an OpenPGP key needs a name: add --user-id 'Example <release@example.org>'"
-              : "--user-id is only for --as openpgp");
+    if (!openPgp && !userId.isEmpty()) {
+      throw new CommandFailure(ExitCode.LOCAL, "--user-id is only for --as openpgp");
     }
     OutputFile target =
         OutputFile.of(output, OutputFile.Existing.forced(force), CommandInputs.of(options));
@@ -112,7 +110,9 @@ final class PublicKeyCommand implements Callable<Integer> {
                 + " the ring");
       }
       ExitCode exit = ExitCode.DONE;
-      if (openPgp) {
+      if (openPgp && userId.isEmpty()) {
+        printCertificate(session, target, result);
+      } else if (openPgp) {
         exit = certify(new OpenPgpExport(session, key, userId), target, result);
       } else {
         export(key, target, result);
@@ -126,6 +126,29 @@ final class PublicKeyCommand implements Callable<Integer> {
     }
   }
 
+  private void printCertificate(Session session, OutputFile target, Map<String, Object> result)
+      throws IOException, InterruptedException {
+    Octets known =
+        new KeyCertificates(session.access())
+            .get(session.signingKey(name).name())
+            .orElseThrow(
+                () ->
+                    new CommandFailure(
+                        ExitCode.LOCAL,
+                        "an OpenPGP key needs a name: add --user-id 'Example <release@example.org>', or give its published certificate to 'countersign key openpgp set'"));
+    result.put(
+        "fingerprint", KeyCertificates.placeOf(session.access().key(name), known).fingerprint());
+    writeArmored(KeyCertificates.armored(known), target, result);
+  }
+
+  private void writeArmored(byte[] armored, OutputFile target, Map<String, Object> result)
+      throws InterruptedException {
+    result.put("openpgp", new String(armored, StandardCharsets.US_ASCII));
+    if (!options.json() || !target.isStandardOutput()) {
+      target.write(Octets.of(armored));
+    }
+  }
+
   /** Writes the OpenPGP form, and adds it to the JSON result. */
   private ExitCode certify(OpenPgpExport export, OutputFile target, Map<String, Object> result)
       throws IOException, InterruptedException {
@@ -134,12 +157,7 @@ final class PublicKeyCommand implements Callable<Integer> {
             request.signing(),
             request.waitTime(),
             target,
-            armored -> {
-              result.put("openpgp", new String(armored, StandardCharsets.US_ASCII));
-              if (!options.json() || !target.isStandardOutput()) {
-                target.write(Octets.of(armored));
-              }
-            });
+            armored -> writeArmored(armored, target, result));
     ExitCode exit = Outcomes.exit(reply);
     Console.say(RequestOutcomes.sentence(reply, "the OpenPGP key " + export.fingerprint()));
     result.put("fingerprint", export.fingerprint());
