@@ -2,6 +2,7 @@ package io.countersign.client.internal.openpgp;
 
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -54,14 +55,22 @@ final class SelfSignatures {
 
   /** Returns true if the subkey has agreed to its binding. Anybody could claim it otherwise. */
   static boolean hasBackSignature(PGPSignature binding, PGPPublicKey primary, PGPPublicKey subkey) {
+    return backSignature(binding, primary, subkey).isPresent();
+  }
+
+  static Optional<KeyPacket> backSignature(
+      PGPSignature binding, PGPPublicKey primary, PGPPublicKey subkey) {
     return Stream.of(binding.getHashedSubPackets(), binding.getUnhashedSubPackets())
         .flatMap(area -> Stream.of(area.getSubpackets(SignatureSubpacketTags.EMBEDDED_SIGNATURE)))
-        .flatMap(
-            inner ->
-                new KeyPacket(PacketTags.SIGNATURE, Octets.of(inner.getData()))
-                    .signature().stream())
-        .filter(back -> back.getSignatureType() == PGPSignature.PRIMARYKEY_BINDING)
-        .anyMatch(back -> verifies(back, subkey, () -> back.verifyCertification(primary, subkey)));
+        .map(inner -> new KeyPacket(PacketTags.SIGNATURE, Octets.of(inner.getData())))
+        .filter(
+            packet -> packet.signature().filter(back -> agrees(back, primary, subkey)).isPresent())
+        .findFirst();
+  }
+
+  private static boolean agrees(PGPSignature back, PGPPublicKey primary, PGPPublicKey subkey) {
+    return back.getSignatureType() == PGPSignature.PRIMARYKEY_BINDING
+        && verifies(back, subkey, () -> back.verifyCertification(primary, subkey));
   }
 
   static boolean isRevocation(PGPSignature one) {
