@@ -482,6 +482,18 @@
                       <symlink>true</symlink>
                     </data>
                     <data>
+                      <type>link</type>
+                      <linkName>/usr/bin/countersign-gpg</linkName>
+                      <linkTarget>../lib/countersign/bin/countersign-gpg</linkTarget>
+                      <symlink>true</symlink>
+                    </data>
+                    <data>
+                      <type>link</type>
+                      <linkName>/usr/share/man/man1/countersign-gpg.1.gz</linkName>
+                      <linkTarget>countersign-key-openpgp-gpg.1.gz</linkTarget>
+                      <symlink>true</symlink>
+                    </data>
+                    <data>
                       <type>template</type>
                       <paths>
                         <path>/var/lib/countersign</path>

@@ -64,6 +64,7 @@ nav:
           - sign/existing-tools.md
           - sign/ca.md
           - sign/acme.md
+          - sign/in-place-of-gpg.md
           - sign/ed25519.md
           - sign/ssh-certificates.md
           - sign/rebuilders.md

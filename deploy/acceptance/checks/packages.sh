@@ -8,6 +8,7 @@ dpkg-deb -x "$root/deploy/target/countersign.deb" "$work/deb"
 unpacked=$(echo "$work"/opt/countersign-*)
 installed=$unpacked/bin/countersign
 [ "$("$installed" --version)" = "$("$work/deb/usr/bin/countersign" --version)" ] || fail "the packages have different versions"
+COUNTERSIGN_GPG_OPTS=--help "$work/deb/usr/bin/countersign-gpg" --detach-sign | has_line 'arguments of gpg' || fail "countersign-gpg does not start"
 
 for jar in "$unpacked"/{lib,tools}/*.jar; do
   case $jar in *-SNAPSHOT.jar) continue ;; esac
@@ -45,7 +46,7 @@ for file in alerts.yml prometheus.yml dashboard.json; do
     cmp -s "$copy/docs/monitoring/$file" "$root/deploy/docs/monitoring/$file" || fail "$copy lacks docs/monitoring/$file"
   done
 done
-for page in countersign countersign-sign countersign-ring-renew; do
+for page in countersign countersign-sign countersign-ring-renew countersign-gpg; do
   [ -s "$work/deb/usr/share/man/man1/$page.1.gz" ] || fail "the Debian package has no manual page $page"
 done
 [ -s "$unpacked/man/man1/countersign.1.gz" ] || fail "the tarball has no manual pages"

@@ -161,6 +161,11 @@ final class RootLine {
   }
 
   private int runAt(SystemPlace place) throws IOException, InterruptedException {
+    if (name.equals("key openpgp gpg")) {
+      throw new AdminException(
+          AdminException.Reason.LOCAL,
+          "the nodes' user cannot reach a tool's files: run the tool as a user who has a requester, or use 'sudo countersign sign --as openpgp'");
+    }
     Map<String, Object> before = SiteHome.installed(place.home());
     Set<String> settled = ConcurrentHashMap.newKeySet();
     int exit;

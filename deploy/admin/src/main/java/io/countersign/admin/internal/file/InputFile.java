@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * is copied into a private directory, which closing removes.
  */
 public final class InputFile implements AutoCloseable {
-  private final Path path;
+  private Path path;
   private final boolean copied;
 
   private InputFile(Path path, boolean copied) {
@@ -35,6 +35,13 @@ public final class InputFile implements AutoCloseable {
         throw e;
       }
       return copy;
+    }
+  }
+
+  /** Changes the name that approvers see, if this is a copy. */
+  public void renameCopy(String name) throws IOException {
+    if (copied) {
+      path = Files.move(path, path.resolveSibling(name));
     }
   }
 

@@ -200,7 +200,8 @@ public final class FormatSigning {
         .verify(document, options.key().publicKey(), options.parameters());
   }
 
-  private static Instant time(Prepared prepared) {
+  /** Returns the signing time. */
+  public static Instant time(Prepared prepared) {
     try {
       return Instant.parse(prepared.state(TIME));
     } catch (DateTimeParseException e) {

@@ -1,0 +1,179 @@
+package io.countersign.admin.internal.gpg;
+
+import io.countersign.admin.AdminException;
+import io.countersign.protocol.internal.text.Printable;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Splits a command line of gpg into options, by their long names, and operands. */
+final class GpgArguments {
+  private static final Set<String> FLAGS =
+      Set.of(
+          "sign",
+          "detach-sign",
+          "clearsign",
+          "armor",
+          "no-armor",
+          "textmode",
+          "no-textmode",
+          "yes");
+  private static final Set<String> VALUED =
+      Set.of(
+          "local-user",
+          "default-key",
+          "output",
+          "digest-algo",
+          "status-fd",
+          "passphrase-fd",
+          "passphrase-file");
+
+  /** These concern prompts, messages and local keys, or ask for what is done anyway. */
+  private static final Set<String> IGNORED_FLAGS =
+      Set.of(
+          "batch",
+          "no-batch",
+          "no-tty",
+          "quiet",
+          "verbose",
+          "no-verbose",
+          "no-greeting",
+          "use-agent",
+          "no-use-agent",
+          "no-default-keyring",
+          "no-auto-check-trustdb",
+          "no-options",
+          "no-permission-warning",
+          "no-secmem-warning",
+          "lock-once",
+          "lock-multiple",
+          "lock-never",
+          "no-emit-version",
+          "no-comments",
+          "utf8-strings",
+          "openpgp");
+
+  private static final Set<String> IGNORED_VALUED =
+      Set.of(
+          "homedir",
+          "keyring",
+          "secret-keyring",
+          "passphrase",
+          "pinentry-mode",
+          "trust-model",
+          "list-options",
+          "keyid-format",
+          "weak-digest");
+  private static final Map<String, String> SPELLINGS =
+      Map.of(
+          "armour",
+          "armor",
+          "clear-sign",
+          "clearsign",
+          "detach-sig",
+          "detach-sign",
+          "detach",
+          "detach-sign");
+  private static final Map<Character, String> LETTERS =
+      Map.of(
+          's',
+          "sign",
+          'b',
+          "detach-sign",
+          'a',
+          "armor",
+          't',
+          "textmode",
+          'u',
+          "local-user",
+          'o',
+          "output",
+          'q',
+          "quiet",
+          'v',
+          "verbose");
+
+  private final Map<String, String> options = new HashMap<>();
+  private final Deque<String> rest;
+
+  /**
+   * @throws AdminException for an option that is neither honoured nor without effect
+   */
+  GpgArguments(List<String> words) {
+    rest = new ArrayDeque<>(words);
+    // As in gpg, the first operand ends the options.
+    while (!rest.isEmpty() && rest.element().startsWith("-") && !rest.element().equals("-")) {
+      String word = rest.remove();
+      if (word.equals("--")) {
+        break;
+      } else if (word.startsWith("--")) {
+        String[] parts = word.substring(2).split("=", 2);
+        take(
+            SPELLINGS.getOrDefault(parts[0], parts[0]),
+            parts.length == 2 ? Optional.of(parts[1]) : Optional.empty());
+      } else {
+        takeLetters(word);
+      }
+    }
+  }
+
+  private void takeLetters(String word) {
+    for (int i = 1; i < word.length(); i++) {
+      String name = LETTERS.get(word.charAt(i));
+      if (name == null) {
+        throw unsupported("-" + word.charAt(i));
+      }
+      if (VALUED.contains(name)) {
+        take(name, Optional.of(word.substring(i + 1)).filter(value -> !value.isEmpty()));
+        return;
+      }
+      take(name, Optional.empty());
+    }
+  }
+
+  private void take(String name, Optional<String> attached) {
+    if (VALUED.contains(name) || IGNORED_VALUED.contains(name)) {
+      String value =
+          attached
+              .or(() -> Optional.ofNullable(rest.poll()))
+              .orElseThrow(() -> refusal("--" + name + " needs a value"));
+      String earlier = options.put(name, value);
+      if (name.equals("local-user") && earlier != null && !earlier.equals(value)) {
+        throw refusal("one call signs with one key: give --local-user once");
+      }
+    } else if (attached.isPresent() || !(FLAGS.contains(name) || IGNORED_FLAGS.contains(name))) {
+      throw unsupported("--" + name);
+    } else if (name.startsWith("no-")) {
+      options.remove(name.substring("no-".length()));
+    } else {
+      options.put(name, "");
+    }
+  }
+
+  boolean has(String name) {
+    return options.containsKey(name);
+  }
+
+  Optional<String> value(String name) {
+    return Optional.ofNullable(options.get(name));
+  }
+
+  List<String> operands() {
+    return List.copyOf(rest);
+  }
+
+  private static AdminException unsupported(String option) {
+    return refusal(
+        "a ring cannot honour gpg's option "
+            + Printable.of(option)
+            + ": have the tool leave it out");
+  }
+
+  static AdminException refusal(String message) {
+    return new AdminException(AdminException.Reason.LOCAL, message);
+  }
+}
