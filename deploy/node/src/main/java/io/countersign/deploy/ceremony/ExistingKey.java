@@ -93,7 +93,14 @@ public final class ExistingKey {
       throws IOException, InterruptedException {
     View key = accepted(existing, look(existing));
     key.identity().forEach(found);
-    return new LocalPlan.Main(key.bits(), key.modes(), existing);
+    // The dealer reads the file again, and must take the same key.
+    String file =
+        key.identity().stream()
+            .findFirst()
+            .map(one -> files(existing).get(0) + "#" + one.fingerprint())
+            .orElse(existing.file());
+    return new LocalPlan.Main(
+        key.bits(), key.modes(), new PlanKey.Existing(file, existing.passphrase()));
   }
 
   /**
@@ -110,7 +117,13 @@ public final class ExistingKey {
       throws IOException, InterruptedException {
     for (PlanKey key : plan.keys()) {
       if (key.existed()) {
-        require(key, look(key.existing()), say);
+        View seen = look(key.existing());
+        require(key, seen, say);
+        if (seen.openPgp()) {
+          say.accept(
+              "to keep that fingerprint, an administrator runs this once the ring has the key: countersign key openpgp set %s PUBLISHED-KEY"
+                  .formatted(key.name()));
+        }
       }
     }
   }

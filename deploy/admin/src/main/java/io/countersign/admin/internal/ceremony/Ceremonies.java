@@ -35,7 +35,7 @@ public record Ceremonies(Path home, Clock clock, Listener listener) {
    */
   public Plan prepare(Path file, Optional<Path> made) throws IOException, InterruptedException {
     Plan plan = PlanFile.read(file, home, clock);
-    ExistingKey.require(plan);
+    ExistingKey.require(plan, listener::progress);
     if (made.isPresent() && !RingFolder.of(home, plan.ring()).exists()) {
       CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
       folder.begin(plan);

@@ -96,7 +96,7 @@ public final class KeyImport {
               + " exists, and a key can be imported into a new ring only: name another with --ring,"
               + " or leave "
               + KEY
-              + " out");
+              + " out. 'countersign key add NAME --import FILE' gives this ring a further key");
     }
   }
 }

@@ -123,7 +123,7 @@ public record SiteJoin(Plan plan, Sites.Host host, Path home) {
       folder.begin(plan); // Refuses another ceremony or ring of this name.
     }
     RoomScript.summary(plan).forEach(listener::progress);
-    checkAlone(seats, settings, begun);
+    checkAlone(seats, settings, begun, listener);
 
     Optional<Fault> fault;
     if (host.seats().stream().anyMatch(seat -> Files.exists(ring().node(seat.name()).path()))) {
@@ -153,13 +153,13 @@ public record SiteJoin(Plan plan, Sites.Host host, Path home) {
     CeremonyFailure.requireNone(fault);
   }
 
-  private void checkAlone(LocalSeats seats, NodeSettings settings, boolean begun)
+  private void checkAlone(LocalSeats seats, NodeSettings settings, boolean begun, Listener listener)
       throws IOException, InterruptedException {
     plan.requireRunnable();
     seats.requireFreeUnits(home);
     HostCheck.requireJava();
     if (nodes().contains(plan.lead())) {
-      ExistingKey.require(plan);
+      ExistingKey.require(plan, listener::progress);
     }
     Optional<NodeConfig.DatabasePart> database = HostCheck.database(settings);
     for (Plan.Seat seat : host.seats()) {
