@@ -30,6 +30,7 @@ import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Files of RSA and Ed25519 public keys. Written as PEM ({@code SubjectPublicKeyInfo}), the form
@@ -43,6 +44,8 @@ public final class PublicKeyFile {
               + " REQUEST)?)-----([^-]+)");
   private static final Pattern ONLY_KEY =
       Pattern.compile("-----BEGIN PUBLIC KEY-----([^-]+)-----END PUBLIC KEY-----\\s*");
+  private static final Pattern OPENPGP =
+      Pattern.compile("(?md)^[ \\t]*-----BEGIN PGP PUBLIC KEY BLOCK-----");
   private static final Pattern OPENSSH =
       Pattern.compile("\\s*ssh-(?:rsa|ed25519)\\s+([A-Za-z0-9+/=]+)");
 
@@ -88,6 +91,20 @@ public final class PublicKeyFile {
           "%s %s: give the public key or a certificate, such as 'countersign key public' prints"
               .formatted(file, cause));
     }
+  }
+
+  /**
+   * Returns true for OpenPGP keys, also after some text, but not beside or inside a key of another
+   * form.
+   */
+  public static boolean isOpenPgp(byte[] content) {
+    String text = new String(content, StandardCharsets.ISO_8859_1);
+    if (ONLY_KEY.matcher(text).matches()) {
+      return false; // The usual case loads no library.
+    }
+    return OpenPgpKey.isKeyFile(content)
+        || (OPENPGP.matcher(text).find()
+            && Stream.of(BINARY, PEM, OPENSSH).noneMatch(other -> other.matcher(text).find()));
   }
 
   /**

@@ -168,7 +168,7 @@ public final class Verification {
    */
   private Optional<PlainSignature> bareSignature() throws IOException {
     return Files.isRegularFile(signatureFile)
-            && !hasKeyring()
+            && !isOnlyKeyring()
             && Files.size(signatureFile) == signatureLength()
             && !file.equals("-")
             && Files.isRegularFile(Path.of(file))
@@ -185,7 +185,17 @@ public final class Verification {
   }
 
   private boolean hasKeyring() throws IOException {
-    return Keyring.recognises(keyFile());
+    return PublicKeyFile.isOpenPgp(keyFile());
+  }
+
+  /** Returns true for a keyring whose first key is of no use for other formats. */
+  private boolean isOnlyKeyring() throws IOException {
+    try {
+      givenKey();
+      return false;
+    } catch (AdminException unusable) {
+      return hasKeyring();
+    }
   }
 
   private Result withKeyring(FormatVerifier verifier, Optional<Path> document) throws IOException {

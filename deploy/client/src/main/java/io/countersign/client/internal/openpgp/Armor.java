@@ -1,5 +1,6 @@
 package io.countersign.client.internal.openpgp;
 
+import io.countersign.deploy.config.internal.TextFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,6 +20,12 @@ final class Armor {
   static final String SIGNATURE_END = "-----END PGP SIGNATURE-----";
   static final String SIGNED_MESSAGE = "-----BEGIN PGP SIGNED MESSAGE-----";
   static final String PUBLIC_KEY = "-----BEGIN PGP PUBLIC KEY BLOCK-----";
+
+  /**
+   * In joined files, a block may follow a byte-order mark or an unended line. The colon with which
+   * gpg disables its revocation certificates does not match.
+   */
+  private static final String BEFORE_BLOCK = "(?m)(?:^|(?<=-----))[ \\t\\xef\\xbb\\xbf]*";
 
   private Armor() {}
 
@@ -68,8 +75,11 @@ final class Armor {
     if (isBinary(file) || firstTag(file) == PacketTags.SECRET_KEY) {
       return List.of(file);
     }
-    String[] pieces =
-        new String(file, StandardCharsets.ISO_8859_1).split("(?m)^[ \\t]*" + header, -1);
+    String text = new String(TextFile.toUtf8(file), StandardCharsets.ISO_8859_1);
+    String[] pieces = text.split(BEFORE_BLOCK + header, -1);
+    if (pieces.length > 1 && text.indexOf(0) >= 0) {
+      throw new IOException("armor and binary packets are mixed");
+    }
     List<byte[]> all = new ArrayList<>();
     for (int i = 1; i < pieces.length; i++) {
       int end = pieces[i].indexOf("-----END ");

@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.bouncycastle.bcpg.PacketTags;
 import org.bouncycastle.openpgp.PGPSignature;
 
 /**
@@ -29,6 +28,11 @@ public record Keyring(List<OpenPgpCertificate> certificates) {
   public record Verdict(String sentence, boolean lapsed) {}
 
   private record Issuer(OpenPgpCertificate certificate, OpenPgpCertificate.Key key) {
+    /** Anybody can claim and revoke a subkey that has not agreed, so that counts for nothing. */
+    boolean isJudged() {
+      return key.signs() || (key.isPrimary() && key.revocation().isPresent());
+    }
+
     String name() {
       return (key.isPrimary() ? "" : "subkey " + key.fingerprint() + " of ")
           + "key "
@@ -38,12 +42,6 @@ public record Keyring(List<OpenPgpCertificate> certificates) {
               .map(id -> " \"" + Printable.of(id.text()) + "\"")
               .orElse("");
     }
-  }
-
-  /** Returns true if a file looks like exported keys. Text may come before the armor. */
-  public static boolean recognises(byte[] file) {
-    return Armor.firstTag(file) == PacketTags.PUBLIC_KEY
-        || Armor.hasLine(DetachedSignatures.text(file), Armor.PUBLIC_KEY);
   }
 
   /** Returns true if the format's signatures name an OpenPGP key. */
@@ -91,7 +89,7 @@ public record Keyring(List<OpenPgpCertificate> certificates) {
         // Of two certificates with one subkey, one that has lapsed decides.
         Optional<Issuer> issuer =
             issuers()
-                .filter(known -> known.key().signs() && Signatures.names(one, known.key().packet()))
+                .filter(known -> known.isJudged() && Signatures.names(one, known.key().packet()))
                 .min(Comparator.comparing(known -> known.key().lapse(now).isEmpty()));
         if (issuer.isPresent()) {
           judge(one, issuer.get(), data);
@@ -123,7 +121,13 @@ public record Keyring(List<OpenPgpCertificate> certificates) {
           .key()
           .lapse(now)
           .ifPresentOrElse(
-              why -> lapsed.add(issuer.name() + " " + why),
+              why ->
+                  lapsed.add(
+                      issuer.name()
+                          + " "
+                          + why
+                          + ", and its signature is dated "
+                          + one.getCreationTime().toInstant()),
               () -> valid.add(obvious ? details : details + " by " + issuer.name()));
     }
   }

@@ -167,7 +167,8 @@ public final class OpenPgpCertificate {
 
   /** Unlike a key, a revoked user id comes back with a newer certification. */
   private void addUserId(KeyPacket part) {
-    Instant revoked = revocation(part).map(Revocation::time).orElse(Instant.MIN);
+    Instant revoked =
+        revocations(part).map(Revocation::time).max(Comparator.naturalOrder()).orElse(Instant.MIN);
     String text = new String(part.body().toByteArray(), StandardCharsets.UTF_8);
     binding(part)
         .filter(one -> one.getCreationTime().toInstant().isAfter(revoked))
@@ -210,11 +211,17 @@ public final class OpenPgpCertificate {
         .reduce((older, newer) -> newer);
   }
 
+  /** A thief cannot hide "compromised" behind a later, milder reason. */
   private Optional<Revocation> revocation(KeyPacket part) {
-    return parts.signatures(part).stream()
-        .filter(SelfSignatures::isRevocation)
-        .reduce((older, newer) -> newer)
-        .map(Revocation::of);
+    return revocations(part)
+        .min(
+            Comparator.comparing(
+                    (Revocation one) -> one.reason() != RevocationReasonTags.KEY_COMPROMISED)
+                .thenComparing(Revocation::time));
+  }
+
+  private Stream<Revocation> revocations(KeyPacket part) {
+    return parts.signatures(part).stream().filter(SelfSignatures::isRevocation).map(Revocation::of);
   }
 
   /** Keys from before there were flags may do everything. */

@@ -95,7 +95,10 @@ final class SelfSignatures {
 
   private static boolean verifies(PGPSignature one, PGPPublicKey signer, Check check) {
     try {
-      if (!Signatures.names(one, signer) || !(isRevocation(one) || isAcceptable(one, signer))) {
+      // gpg finds a self-signature by its key ID, even though that is not signed.
+      if (one.getKeyID() != signer.getKeyID()
+          || !Signatures.names(one, signer)
+          || !(isRevocation(one) || isAcceptable(one, signer))) {
         return false;
       }
       one.init(new BcPGPContentVerifierBuilderProvider(), signer);

@@ -9,11 +9,13 @@ import io.countersign.client.FormatException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.bouncycastle.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,9 +82,38 @@ class KeyringTest {
   }
 
   @Test
+  void aCompromiseOutranksALaterReason() throws IOException {
+    assertThat(read(samples("twice-revoked")).primary().lapse(NOW))
+        .contains("was revoked at 2020-02-01T00:00:00Z (compromised)");
+  }
+
+  @Test
   void anOlderCopyUndoesNothing() throws IOException {
     assertThat(verify("extended", "first").lapsed()).isFalse();
     assertLapsed(verify("extended", "revoked", "extended"), "was revoked");
+  }
+
+  @Test
+  void joiningFilesLosesNoRevocation() throws IOException {
+    String key = new String(samples("extended"), StandardCharsets.UTF_8).strip();
+    String revocation = new String(samples("revocation"), StandardCharsets.UTF_8);
+    for (String joint : List.of("", "\r\n\ufeff", "\n  ")) {
+      for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16)) {
+        assertLapsed(verify((key + joint + revocation).getBytes(charset), TEXT, NOW), "revoked");
+      }
+    }
+    byte[] disabled = (key + "\n:" + revocation).getBytes(StandardCharsets.UTF_8);
+    assertThat(read(disabled).primary().revocation()).isEmpty();
+    byte[] mixed = Arrays.concatenate(samples("extended"), read(samples("revoked")).encoded());
+    assertFails(FormatException.Kind.INPUT, "damaged", () -> read(mixed));
+  }
+
+  @Test
+  void aBindingThatGpgWouldNotFindDoesNotCount() throws IOException {
+    byte[] key = read(samples("extended")).encoded();
+    key[882] ^= 1; // In the issuer's key ID.
+
+    assertThat(read(key).keys()).hasSize(1);
   }
 
   @Test

@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
           + " release.jar.public.pem",
       "Exit codes: 0 valid; 1 local error; 6 the evidence was altered or is for something"
           + " else; 10 bad signature; 11 signed with another key; 12 incomplete evidence; 13"
-          + " something had expired or was revoked at signing time; 14 good, but a --require is not met."
+          + " something had expired or was revoked at signing time (an OpenPGP key: by now); 14 good, but a --require is not met."
     },
     mixinStandardHelpOptions = true)
 public final class VerifyCommand implements Callable<Integer> {
@@ -70,7 +70,8 @@ public final class VerifyCommand implements Callable<Integer> {
   @Option(
       names = "--public-key",
       paramLabel = "PEM",
-      description = "The public key or a certificate: PEM, DER, OpenSSH or JWK.")
+      description =
+          "The public key or a certificate: PEM, DER, OpenSSH, JWK or an OpenPGP keyring.")
   private Path publicKey = Path.of("");
 
   @Option(

@@ -105,6 +105,21 @@ class VerifyFormsTest {
   }
 
   @Test
+  void aKeyringIsJudgedByTheIssuerAndItsValidity() throws IOException {
+    Path samples =
+        Path.of("../client/src/test/resources/io/countersign/client/internal/openpgp/keyring");
+    byte[] text = bytes("Version: 2\n");
+    byte[] signed = Files.readAllBytes(samples.resolve("subkey.sig.asc"));
+    for (var exit : Map.of("extended", 0, "moved", 11, "first", 13, "revoked", 13).entrySet()) {
+      String keys = "Our keys\n" + Files.readString(samples.resolve(exit.getKey() + ".asc"));
+
+      assertThat(verify(text, signed, bytes(keys))).as(exit.getKey()).isEqualTo(exit.getValue());
+      assertThat(verify(text, signed, bytes(keys + PublicKeyFile.pem("PUBLIC KEY", spki))))
+          .isEqualTo(11);
+    }
+  }
+
+  @Test
   void everyEncodingOfTheSignatureVerifies() throws IOException {
     String base64 = Base64.getMimeEncoder().encodeToString(signature);
     byte[] ended = Arrays.copyOf(signature, signature.length + 2);
