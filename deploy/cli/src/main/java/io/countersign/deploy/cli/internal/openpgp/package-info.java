@@ -1,7 +1,4 @@
-/**
- * Shares that approvers lock. {@link UnlockCommand} asks them to open a key, through {@link
- * UnlockRequests}, which the resharing commands use too. {@link LockText} describes the shares.
- */
+/** The commands of {@code countersign key openpgp}. */
 @NullMarked
 package io.countersign.deploy.cli.internal.openpgp;
 
