@@ -146,7 +146,9 @@ public final class ExistingKey {
       throws IOException, InterruptedException {
     List<OpenPgpIdentity> identities = new ArrayList<>();
     for (PlanKey key : keys) {
-      if (key.existed() && files(key.existing()).stream().allMatch(Files::isRegularFile)) {
+      if (key.existed()
+          && files(key.existing()).stream()
+              .allMatch(file -> Files.isRegularFile(file) && Files.isReadable(file))) {
         View seen = look(key.existing());
         if (seen.openPgp()) {
           require(key, seen, say);

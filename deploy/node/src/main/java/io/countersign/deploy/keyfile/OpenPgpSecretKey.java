@@ -21,6 +21,7 @@ import org.bouncycastle.bcpg.PublicKeyPacket;
 import org.bouncycastle.bcpg.RSASecretBCPGKey;
 import org.bouncycastle.bcpg.S2K;
 import org.bouncycastle.bcpg.SecretKeyPacket;
+import org.bouncycastle.bcpg.sig.KeyFlags;
 import org.bouncycastle.openpgp.PGPException;
 import org.bouncycastle.openpgp.PGPSecretKey;
 import org.bouncycastle.openpgp.PGPSecretKeyRing;
@@ -65,9 +66,12 @@ record OpenPgpSecretKey(
             .collect(Collectors.joining("\n  ", problem + ". It holds:\n  ", "")));
   }
 
-  private static List<OpenPgpSecretKey> all(List<PGPSecretKeyRing> rings) {
-    if (rings.stream()
-        .anyMatch(ring -> ring.getPublicKey().getVersion() != PublicKeyPacket.VERSION_4)) {
+  private static List<OpenPgpSecretKey> all(List<PGPSecretKeyRing> found) {
+    List<PGPSecretKeyRing> rings =
+        found.stream()
+            .filter(ring -> ring.getPublicKey().getVersion() == PublicKeyPacket.VERSION_4)
+            .toList();
+    if (rings.isEmpty()) {
       throw new CheckFailed("import:type", "only OpenPGP keys of version 4 can be imported");
     }
     Map<String, OpenPgpCertificate> certificates = new LinkedHashMap<>();
@@ -107,7 +111,11 @@ record OpenPgpSecretKey(
       return Optional.of("is revoked");
     }
     if (!key.signs() && !key.isPrimary()) {
-      return Optional.of("is not for signing");
+      int flags = key.binding().get().getHashedSubPackets().getKeyFlags();
+      return Optional.of(
+          (flags & KeyFlags.SIGN_DATA) == 0
+              ? "is not for signing"
+              : "needs 'gpg --edit-key KEY cross-certify' first");
     }
     if (key.material().filter(RSAPublicKey.class::isInstance).isEmpty()) {
       return Optional.of("is not RSA");

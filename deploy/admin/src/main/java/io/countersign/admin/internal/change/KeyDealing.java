@@ -10,6 +10,7 @@ import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.ceremony.FurtherKeys;
 import io.countersign.deploy.ceremony.TranscriptFile;
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.keyfile.internal.KeyLocation;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.ceremony.Outcome;
 import io.countersign.protocol.ceremony.Plan;
@@ -29,6 +30,7 @@ import io.countersign.protocol.internal.ed25519.Sodium;
 import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -113,11 +115,40 @@ public final class KeyDealing {
     return ofFile(updater, home, file, Optional.of(listen), stages);
   }
 
+  /** Prepares a key from its secret file. Once it is dealt, a repeated command needs no file. */
+  public static KeyDealing ofImport(
+      RingUpdater updater,
+      Path home,
+      NewKey key,
+      Path secret,
+      Optional<Path> passphrase,
+      Endpoint listen)
+      throws IOException, InterruptedException {
+    try {
+      return of(updater, home, List.of(key.importing(secret, passphrase, updater)), listen);
+    } catch (NoSuchFileException gone) {
+      Path file = description(updater, key);
+      if (Files.exists(file)
+          && Files.readString(file)
+              .contains(KeyLocation.of(secret).file().toAbsolutePath().toString())) {
+        KeyDealing earlier = of(updater, home, file, listen, line -> {});
+        if (earlier.isRepeated()) {
+          return earlier;
+        }
+      }
+      throw gone;
+    }
+  }
+
+  private static Path description(RingUpdater updater, NewKey key) throws IOException {
+    return PrivateFiles.folder(updater.folder().run()).resolve(key.name() + ".conf");
+  }
+
   private static KeyDealing ofKeys(
       RingUpdater updater, Path home, List<NewKey> keys, Optional<Endpoint> listen)
       throws IOException {
     String text = NewKey.describe(keys, updater.ring());
-    Path file = PrivateFiles.folder(updater.folder().run()).resolve(keys.get(0).name() + ".conf");
+    Path file = description(updater, keys.get(0));
     PrivateFiles.replace(file, text);
     KeyDealing dealing = ofFile(updater, home, file, listen, line -> {});
     if (!dealing.isRepeated()) {

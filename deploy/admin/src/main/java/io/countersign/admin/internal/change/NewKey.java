@@ -33,7 +33,7 @@ public record NewKey(
   }
 
   /** Returns this key, taken from a file on this machine, which must be that of the lead device. */
-  public NewKey importing(Path file, Optional<Path> passphrase, RingUpdater updater)
+  NewKey importing(Path file, Optional<Path> passphrase, RingUpdater updater)
       throws IOException, InterruptedException {
     if (type != KeyType.RSA) {
       throw new IllegalArgumentException("only an RSA key can be imported: leave out --type");

@@ -156,18 +156,12 @@ final class AddKeyCommand implements Callable<Integer> {
     }
     try (RingUpdater updater = admin.open(options)) {
       NewKey key = new NewKey(file.toString(), wanted, purposes, List.of());
-      return new KeyAddition(unlock.mode())
-          .add(
-              KeyDealing.of(
-                  updater,
-                  options.home(),
-                  List.of(
-                      imported.isPresent()
-                          ? key.importing(imported.get(), passphrase, updater)
-                          : key),
-                  listen.address()),
-              updater,
-              this::dealt);
+      KeyDealing dealing =
+          imported.isPresent()
+              ? KeyDealing.ofImport(
+                  updater, options.home(), key, imported.get(), passphrase, listen.address())
+              : KeyDealing.of(updater, options.home(), List.of(key), listen.address());
+      return new KeyAddition(unlock.mode()).add(dealing, updater, this::dealt);
     }
   }
 
