@@ -152,7 +152,8 @@ public record KeyCertificates(RingAccess access) {
   public Optional<String> warning(String name, String format, Instant now)
       throws InterruptedException {
     return (isOpenPgp(format) ? ifAvailable(name) : Optional.<Octets>empty())
-        .flatMap(certificate -> placeOf(access.key(name), certificate).lapse(now))
+        .map(certificate -> placeOf(access.key(name), certificate))
+        .flatMap(key -> key.signs() ? key.lapse(now) : Optional.of("may only certify keys"))
         .map(
             why ->
                 "warning: OpenPGP key %s %s, so verifiers will reject the signature"
