@@ -26,6 +26,7 @@ final class DefaultOutputs {
           entry("member add|add-agent|replace-card", ".+\\.pem"),
           entry("backup( seal)?", ".+\\.(backup|(hot-)?standby)"),
           entry("backup release", ".+\\.piece"),
+          entry("openpgp adopt", "WORD-adopt\\.sh"),
           entry("restore", "restore\\.request"),
           entry("acme validator", ".+\\.validator"),
           entry("configure", ".+\\.rebuilder"),

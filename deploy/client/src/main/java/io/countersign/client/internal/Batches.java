@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
+import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.policy.SigningRule;
@@ -126,8 +127,10 @@ public final class Batches {
   }
 
   private static Batch.Entry entry(ToBeSigned item) {
+    // Approvers have no copy of what a signature over a key covers.
     Octets content =
         RequestKind.of(item.purpose()) == RequestKind.DOCUMENT
+                && !item.name().startsWith(KeySignatures.NAME)
             ? Octets.EMPTY
             : item.content().orElse(Octets.EMPTY);
     return new Batch.Entry(

@@ -2,6 +2,8 @@ package io.countersign.client.internal;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Map;
 import java.util.Optional;
 
@@ -21,6 +23,9 @@ public record Prepared(
 
   /** The key in the state of a sentence that the requester should read. */
   public static final String NOTICE = "notice";
+
+  /** The key in the state of the signing time. */
+  public static final String TIME = "signing-time";
 
   public Prepared {
     state = Map.copyOf(state);
@@ -55,6 +60,14 @@ public record Prepared(
    */
   public String state(String name) {
     return Optional.ofNullable(state.get(name)).orElseThrow(() -> lacks(name));
+  }
+
+  public Instant time() {
+    try {
+      return Instant.parse(state(TIME));
+    } catch (DateTimeParseException e) {
+      throw new FormatException("the .pending file has no valid time: delete it to ask again");
+    }
   }
 
   private static FormatException lacks(String what) {

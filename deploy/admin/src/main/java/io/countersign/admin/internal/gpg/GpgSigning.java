@@ -151,7 +151,7 @@ public final class GpgSigning {
     @Override
     public void attach(Prepared prepared, Reply signed) throws IOException, InterruptedException {
       output.writeStaged(file -> signing.attach(prepared, signed.signatures(), file));
-      written.accept(FormatSigning.time(prepared));
+      written.accept(prepared.time());
     }
   }
 }

@@ -71,7 +71,7 @@ public final class OpenPgpExport {
   }
 
   /** Returns the PKCS#1 v1.5 algorithm with the shortest hash that the key allows. */
-  private static SignatureAlgorithm algorithm(Ring.KeySet key) {
+  public static SignatureAlgorithm algorithm(Ring.KeySet key) {
     return key.record().algorithms().values().stream()
         .flatMap(List::stream)
         .map(SignatureAlgorithm::fromLabel)

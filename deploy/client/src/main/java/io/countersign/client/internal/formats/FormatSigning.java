@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -29,7 +28,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The two halves of signing one file in a format. Another process may run the second. */
 public final class FormatSigning {
-  private static final String TIME = "signing-time";
 
   /** A time stamp comes from an authority, and not from signing a file. */
   private static final String ONLY_VERIFIED = "timestamp";
@@ -135,7 +133,7 @@ public final class FormatSigning {
       throw new FormatException(input + " cannot be signed: " + e.getMessage());
     }
     Map<String, String> state = new HashMap<>(prepared.state());
-    state.put(TIME, options.at(time).time().toString());
+    state.put(Prepared.TIME, options.at(time).time().toString());
     return new Prepared(
         prepared.toBeSigned().withSubject(describe(running.await(), prepared.parameters())), state);
   }
@@ -168,7 +166,7 @@ public final class FormatSigning {
    * @throws FormatException of kind {@code CHANGED} if it does not verify
    */
   public void attach(Prepared prepared, Octets signature, Path staged) throws IOException {
-    format.attach(input, options.at(time(prepared)), prepared, signature, staged);
+    format.attach(input, options.at(prepared.time()), prepared, signature, staged);
     EarlySync sync = new EarlySync(staged);
     try (sync) {
       // A signed copy holds what was signed, so the input need not be read again.
@@ -198,14 +196,5 @@ public final class FormatSigning {
   private void verify(Optional<Path> document, Path file) throws IOException {
     FormatVerifier.named(format.name(), file)
         .verify(document, options.key().publicKey(), options.parameters());
-  }
-
-  /** Returns the signing time. */
-  public static Instant time(Prepared prepared) {
-    try {
-      return Instant.parse(prepared.state(TIME));
-    } catch (DateTimeParseException e) {
-      throw new FormatException("the .pending file has no valid time: delete it to ask again");
-    }
   }
 }

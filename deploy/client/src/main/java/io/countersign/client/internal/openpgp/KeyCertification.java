@@ -43,6 +43,10 @@ public record KeyCertification(SigningKey key, SignatureAlgorithm algorithm, Str
    * @throws FormatException if the user ID is empty, too long or has control characters
    */
   public KeyCertification {
+    requireUserId(userId);
+  }
+
+  static void requireUserId(String userId) {
     if (userId.isBlank()
         || userId.getBytes(StandardCharsets.UTF_8).length > MAX_USER_ID_BYTES
         || userId.codePoints().anyMatch(point -> Name.isControl(point) || point == 0xfffd)) {
@@ -83,14 +87,22 @@ public record KeyCertification(SigningKey key, SignatureAlgorithm algorithm, Str
     return request.name().startsWith(TITLE);
   }
 
+  /** Returns a key and a user ID as they are hashed. */
+  static byte[] over(byte[] hashedKey, byte[] userId) {
+    return Arrays.concatenate(
+        hashedKey,
+        ByteBuffer.allocate(5).put(USER_ID_PREFIX).putInt(userId.length).array(),
+        userId);
+  }
+
   private ToBeSigned whole() {
     byte[] text = userId.getBytes(StandardCharsets.UTF_8);
-    byte[] header = ByteBuffer.allocate(5).put(USER_ID_PREFIX).putInt(text.length).array();
+
     return ToBeSigned.of(
         TITLE + key.name() + (key.type().signsDigest() ? "" : ": " + userId),
         Purposes.DOCUMENT,
         algorithm,
-        Arrays.concatenate(OpenPgpKey.of(key).hashed(), header, text, trailer().bytes()));
+        Arrays.concatenate(over(OpenPgpKey.of(key).hashed(), text), trailer().bytes()));
   }
 
   /** Returns the armored public key that {@code gpg --import} reads. */

@@ -95,12 +95,14 @@ public record OpenPgpKey(PublicKey key, Instant created) {
 
   /** Returns the bytes that stand for the key in its fingerprint and in certifications. */
   byte[] hashed() {
-    byte[] body;
     try {
-      body = packet().getEncodedContents();
+      return hashed(packet().getEncodedContents());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  static byte[] hashed(byte[] body) {
     return ByteBuffer.allocate(3 + body.length)
         .put(HASH_PREFIX)
         .putShort((short) body.length)

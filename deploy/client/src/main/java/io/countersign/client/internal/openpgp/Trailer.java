@@ -134,7 +134,12 @@ record Trailer(int type, SignatureAlgorithm algorithm, Instant time, Octets issu
   }
 
   byte[] bytes() {
-    return packet(new byte[2], BigInteger.ONE).getSignatureTrailer();
+    return bytes(usual());
+  }
+
+  /** Returns the trailer with these subpackets after the time and the issuer. */
+  byte[] bytes(List<SignatureSubpacket> more) {
+    return packet(more, new byte[2], BigInteger.ONE).getSignatureTrailer();
   }
 
   /** Returns the bytes before this trailer, which they must end with. */
@@ -144,33 +149,41 @@ record Trailer(int type, SignatureAlgorithm algorithm, Instant time, Octets issu
 
   /** Returns the finished signature packet. */
   byte[] signature(ToBeSigned signed, Octets value) throws IOException {
+    return signature(signed, value, usual()).getEncoded();
+  }
+
+  SignaturePacket signature(ToBeSigned signed, Octets value, List<SignatureSubpacket> more) {
     byte[] digestStart = Arrays.copyOf(digest(signed).toByteArray(), 2);
     byte[] bytes = value.toByteArray();
     int half = bytes.length / 2;
-    SignaturePacket packet =
-        switch (KeyType.of(algorithm)) {
-          case RSA -> packet(digestStart, new BigInteger(1, bytes));
-          case ED25519 ->
-              packet(
-                  digestStart,
-                  new BigInteger(1, bytes, 0, half),
-                  new BigInteger(1, bytes, half, half));
-        };
-    return packet.getEncoded();
+    return switch (KeyType.of(algorithm)) {
+      case RSA -> packet(more, digestStart, new BigInteger(1, bytes));
+      case ED25519 ->
+          packet(
+              more,
+              digestStart,
+              new BigInteger(1, bytes, 0, half),
+              new BigInteger(1, bytes, half, half));
+    };
   }
 
-  private SignaturePacket packet(byte[] digestStart, BigInteger... values) {
+  private List<SignatureSubpacket> usual() {
+    int[] preferred = {
+      HashAlgorithmTags.SHA512, HashAlgorithmTags.SHA384, HashAlgorithmTags.SHA256
+    };
+    return type == PGPSignature.POSITIVE_CERTIFICATION
+        ? List.of(
+            new KeyFlags(false, KeyFlags.CERTIFY_OTHER | KeyFlags.SIGN_DATA),
+            new PreferredAlgorithms(SignatureSubpacketTags.PREFERRED_HASH_ALGS, false, preferred))
+        : List.of();
+  }
+
+  private SignaturePacket packet(
+      List<SignatureSubpacket> more, byte[] digestStart, BigInteger... values) {
     List<SignatureSubpacket> hashed = new ArrayList<>();
     hashed.add(new SignatureCreationTime(false, Date.from(time)));
     hashed.add(new IssuerFingerprint(false, VERSION, issuer.toByteArray()));
-    if (type == PGPSignature.POSITIVE_CERTIFICATION) {
-      int[] preferred = {
-        HashAlgorithmTags.SHA512, HashAlgorithmTags.SHA384, HashAlgorithmTags.SHA256
-      };
-      hashed.add(new KeyFlags(false, KeyFlags.CERTIFY_OTHER | KeyFlags.SIGN_DATA));
-      hashed.add(
-          new PreferredAlgorithms(SignatureSubpacketTags.PREFERRED_HASH_ALGS, false, preferred));
-    }
+    hashed.addAll(more);
     long keyId = ByteBuffer.wrap(issuer.toByteArray()).getLong(FINGERPRINT_BYTES - Long.BYTES);
     return new SignaturePacket(
         type,

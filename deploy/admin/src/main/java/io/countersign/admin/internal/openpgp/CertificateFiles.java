@@ -1,0 +1,85 @@
+package io.countersign.admin.internal.openpgp;
+
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.session.SigningSession;
+import io.countersign.admin.internal.sign.JobSigning;
+import io.countersign.client.ClientException;
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.openpgp.KeyCertificates;
+import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The input and the output of a command that changes an OpenPGP key. */
+final class CertificateFiles {
+  private static final int MAX_BYTES = 16 * 1024 * 1024;
+
+  private CertificateFiles() {}
+
+  static byte[] read(Path file) throws IOException {
+    byte[] bytes = TextFile.bytes(file, MAX_BYTES);
+    if (bytes.length > MAX_BYTES) {
+      throw new FormatException(file + " is larger than 16 MiB: export only the key to change");
+    }
+    return bytes;
+  }
+
+  /** Returns the ring's certificate of a key, and warns instead if it has another primary key. */
+  static Optional<OpenPgpCertificate> stored(
+      SigningSession session, String key, OpenPgpCertificate given)
+      throws IOException, InterruptedException {
+    Optional<OpenPgpCertificate> found =
+        new KeyCertificates(session.access())
+            .get(key)
+            .map(one -> OpenPgpCertificate.readAll(one.toByteArray()).get(0));
+    Optional<String> other =
+        found
+            .map(one -> one.primary().fingerprint())
+            .filter(one -> !one.equals(given.primary().fingerprint()));
+    other.ifPresent(
+        one ->
+            session
+                .listener()
+                .progress(
+                    "warning: in the ring, key %s belongs to another OpenPGP key, %s"
+                        .formatted(key, one)));
+    return other.isPresent() ? Optional.empty() : found;
+  }
+
+  /** Checks the output before anybody is asked, and returns the file that keeps the request. */
+  static Path pending(OutputFile target) {
+    target.requireReplaceable(content -> false);
+    return JobSigning.pendingFile(target)
+        .orElseThrow(
+            () ->
+                new FormatException(
+                    "the request is kept beside the result: name a file with --output"));
+  }
+
+  static Octets armored(OpenPgpCertificate certificate) throws IOException {
+    return Octets.of(KeyCertificates.armored(Octets.of(certificate.encoded())));
+  }
+
+  /** Writes the result first, because the ring may refuse to store it. */
+  static void publish(
+      SigningSession session, String key, OpenPgpCertificate result, OutputFile target)
+      throws IOException, InterruptedException {
+    target.write(armored(result));
+    try {
+      new KeyCertificates(session.access())
+          .put(key, Octets.of(result.encoded()), /* replace= */ false);
+    } catch (ClientException | FormatException e) {
+      session
+          .listener()
+          .progress(
+              "warning: the ring has not stored the result (%s): run 'countersign key openpgp set %s %s'"
+                  .formatted(e.getMessage(), key, target));
+    }
+    session
+        .listener()
+        .progress("publish " + target + ": users see the change only once they have that file");
+  }
+}

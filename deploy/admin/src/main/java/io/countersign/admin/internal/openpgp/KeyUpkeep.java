@@ -1,0 +1,228 @@
+package io.countersign.admin.internal.openpgp;
+
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.session.SigningSession;
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.PendingFile;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.openpgp.CertificateEdits;
+import io.countersign.client.internal.openpgp.CertificateEdits.Edit;
+import io.countersign.client.internal.openpgp.Expiry;
+import io.countersign.client.internal.openpgp.KeyCertificates;
+import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/** One change to an OpenPGP key whose primary key is in the ring. */
+public final class KeyUpkeep {
+
+  private static final String BACK = "back-signature";
+
+  private final KeyRequests requests;
+  private final SigningSession session;
+  private final OpenPgpCertificate certificate;
+  private final OpenPgpCertificate given;
+  private final String primary;
+  private final SignatureAlgorithm algorithm;
+  private final OutputFile target;
+  private final Path pending;
+
+  @FunctionalInterface
+  private interface Change {
+    List<Edit> of(CertificateEdits edits) throws IOException;
+  }
+
+  @FunctionalInterface
+  private interface Sink {
+    void accept(OpenPgpCertificate changed) throws IOException, InterruptedException;
+  }
+
+  /**
+   * @param published the file with the key as it is now
+   */
+  public KeyUpkeep(KeyRequests requests, Path published, OutputFile target)
+      throws IOException, InterruptedException {
+    this.requests = requests;
+    this.session = requests.session();
+    this.target = target;
+    this.pending = CertificateFiles.pending(target);
+    Ring ring = session.ring();
+
+    List<OpenPgpCertificate> own =
+        OpenPgpCertificate.readAll(CertificateFiles.read(published)).stream()
+            .filter(one -> holder(ring, one).isPresent())
+            .toList();
+    if (own.size() != 1) {
+      throw new FormatException(
+          own.isEmpty()
+              ? "no primary key in %s is a key of this ring: make the change where that key is, with gpg, and then run 'countersign key openpgp adopt'"
+                  .formatted(published)
+              : "%s has several of this ring's keys, %s: export only one"
+                  .formatted(
+                      published, own.stream().map(one -> one.primary().fingerprint()).toList()));
+    }
+    this.given = own.get(0);
+    this.primary = holder(ring, given).orElseThrow();
+    // A change that starts from an outdated file must not undo a later expiry or miss a user ID.
+    this.certificate =
+        CertificateFiles.stored(session, primary, given).map(given::merge).orElse(given);
+    this.algorithm = requests.algorithm(primary);
+  }
+
+  private static Optional<String> holder(Ring ring, OpenPgpCertificate certificate) {
+    return ring.keys().stream()
+        .filter(
+            key ->
+                !key.deleted()
+                    && certificate.find(key.verificationKey()).stream()
+                        .anyMatch(OpenPgpCertificate.Key::isPrimary))
+        .map(Ring.KeySet::name)
+        .findFirst();
+  }
+
+  public String fingerprint() {
+    return certificate.primary().fingerprint();
+  }
+
+  /**
+   * @param subkey a ring key's name or a fingerprint; absent for the primary key
+   */
+  public Reply expire(Optional<String> subkey, Expiry expiry)
+      throws IOException, InterruptedException {
+    OpenPgpCertificate.Key key = part(subkey);
+    return run(
+        "expire " + key.fingerprint() + " " + expiry.text(),
+        Map.of(),
+        edits -> edits.expire(key, expiry),
+        this::publish);
+  }
+
+  public Reply addUserId(String text) throws IOException, InterruptedException {
+    return run("add-user-id " + text, Map.of(), edits -> edits.addUserId(text), this::publish);
+  }
+
+  /**
+   * Revokes a subkey, or makes a revocation certificate, which takes no effect until it is
+   * published.
+   */
+  public Reply revoke(Optional<String> subkey, CertificateEdits.Cause cause)
+      throws IOException, InterruptedException {
+    OpenPgpCertificate.Key key = part(subkey);
+    return run(
+        "revoke " + key.fingerprint() + " " + cause,
+        Map.of(),
+        edits -> edits.revoke(key, cause),
+        key.isPrimary() ? this::keepRevoked : this::publish);
+  }
+
+  /**
+   * Asks the subkey's approvers, and then the primary key's. The second request keeps the first's
+   * result.
+   */
+  public Reply bind(String name, Expiry expiry) throws IOException, InterruptedException {
+    SigningKey subkey =
+        new KeyCertificates(session.access()).identity(session.signingKey(name).name());
+    List<String> back = new ArrayList<>();
+    PendingFile.read(pending)
+        .map(file -> file.items().get(0).state().get(BACK))
+        .ifPresent(back::add);
+    if (back.isEmpty()) {
+      edits(Instant.now()).requireBindable(subkey, expiry);
+      session
+          .listener()
+          .progress(
+              "this takes two requests: first %s consents, and then %s binds it"
+                  .formatted(name, primary));
+      Reply first =
+          requests.backSignature(
+              name,
+              certificate.primary().packet().getPublicKeyPacket(),
+              pending,
+              packet -> back.add(Octets.of(packet).hex()));
+      if (!first.isDone()) {
+        return first;
+      }
+    }
+    return run(
+        "bind " + name + " " + expiry.text(),
+        Map.of(BACK, back.get(0)),
+        edits -> edits.bind(subkey, expiry, Octets.ofHex(back.get(0)).toByteArray()),
+        this::publish);
+  }
+
+  private OpenPgpCertificate.Key part(Optional<String> subkey) {
+    if (subkey.isEmpty()) {
+      return certificate.primary();
+    }
+    List<OpenPgpCertificate.Key> found =
+        session
+            .ring()
+            .key(subkey.get())
+            .map(key -> certificate.find(key.verificationKey()))
+            .orElseGet(
+                () ->
+                    certificate
+                        .find(subkey.get().replace(" ", "").toUpperCase(Locale.ROOT))
+                        .stream()
+                        .toList());
+    if (found.size() != 1 || found.get(0).isPrimary()) {
+      throw new FormatException(
+          "--subkey names no single subkey of this key: give one of "
+              + certificate.keys().stream()
+                  .skip(1)
+                  .map(OpenPgpCertificate.Key::fingerprint)
+                  .toList());
+    }
+    return found.get(0);
+  }
+
+  private CertificateEdits edits(Instant time) {
+    return new CertificateEdits(certificate, algorithm, time);
+  }
+
+  private Reply run(String command, Map<String, String> kept, Change change, Sink sink)
+      throws IOException, InterruptedException {
+    return requests.sign(
+        primary,
+        pending,
+        Map.of("the command", command, "the key file", Octets.of(given.encoded()).sha256().hex()),
+        time -> {
+          Map<String, String> state = new HashMap<>(kept);
+          state.put(Prepared.TIME, time.toString());
+          return change.of(edits(time)).stream()
+              .map(edit -> new Prepared(edit.toBeSigned(), state))
+              .toList();
+        },
+        (items, values) -> {
+          CertificateEdits then = edits(items.get(0).time());
+          List<Edit> made = change.of(then);
+          KeyRequests.requireSame(items, made.stream().map(Edit::toBeSigned).toList());
+          sink.accept(then.apply(made, values));
+        });
+  }
+
+  private void publish(OpenPgpCertificate changed) throws IOException, InterruptedException {
+    CertificateFiles.publish(session, primary, changed, target);
+  }
+
+  private void keepRevoked(OpenPgpCertificate revoked) throws IOException, InterruptedException {
+    target.writePrivately(CertificateFiles.armored(revoked));
+    session
+        .listener()
+        .progress(
+            "keep %s private. To revoke the key, publish that file and run 'countersign key openpgp set %s %s'"
+                .formatted(target, primary, target));
+  }
+}

@@ -1,0 +1,324 @@
+package io.countersign.client.internal.openpgp;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.openpgp.OpenPgpCertificate.UserId;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.bouncycastle.bcpg.BCPGInputStream;
+import org.bouncycastle.bcpg.PublicKeyPacket;
+import org.bouncycastle.bcpg.PublicSubkeyPacket;
+import org.bouncycastle.bcpg.SignatureSubpacket;
+import org.bouncycastle.bcpg.SignatureSubpacketTags;
+import org.bouncycastle.bcpg.sig.KeyExpirationTime;
+import org.bouncycastle.bcpg.sig.KeyFlags;
+import org.bouncycastle.bcpg.sig.NotationData;
+import org.bouncycastle.bcpg.sig.PrimaryUserID;
+import org.bouncycastle.bcpg.sig.RevocationReason;
+import org.bouncycastle.bcpg.sig.RevocationReasonTags;
+import org.bouncycastle.openpgp.PGPException;
+import org.bouncycastle.openpgp.PGPPublicKey;
+import org.bouncycastle.openpgp.PGPPublicKeyRing;
+import org.bouncycastle.openpgp.PGPSignature;
+import org.bouncycastle.openpgp.PGPSignatureSubpacketGenerator;
+import org.bouncycastle.openpgp.operator.bc.BcPGPContentVerifierBuilderProvider;
+import org.bouncycastle.openpgp.operator.jcajce.JcaKeyFingerprintCalculator;
+
+/**
+ * The self-signatures that change a certificate. Earlier ones stay in it, because some verifiers
+ * judge a signature by what the certificate said at its time.
+ */
+public record CertificateEdits(
+    OpenPgpCertificate certificate, SignatureAlgorithm algorithm, Instant now) {
+  /** Subpackets that belong to one signature, and are not copied to its successor. */
+  private static final Set<Integer> NOT_COPIED =
+      Set.of(
+          SignatureSubpacketTags.CREATION_TIME,
+          SignatureSubpacketTags.EXPIRE_TIME,
+          SignatureSubpacketTags.ISSUER_KEY_ID,
+          SignatureSubpacketTags.ISSUER_FINGERPRINT,
+          SignatureSubpacketTags.KEY_EXPIRE_TIME,
+          SignatureSubpacketTags.PRIMARY_USER_ID,
+          SignatureSubpacketTags.EMBEDDED_SIGNATURE);
+
+  private static final String SALT = "salt@notations.sequoia-pgp.org";
+
+  /**
+   * Why a key is revoked. Only after a compromise do all verifiers reject its earlier signatures.
+   */
+  public enum Cause {
+    SUPERSEDED(RevocationReasonTags.KEY_SUPERSEDED),
+    RETIRED(RevocationReasonTags.KEY_RETIRED),
+    COMPROMISED(RevocationReasonTags.KEY_COMPROMISED);
+
+    private final byte code;
+
+    Cause(byte code) {
+      this.code = code;
+    }
+  }
+
+  /** A new signature, and its place in the certificate. */
+  public record Edit(
+      String what,
+      KeySignature signature,
+      PGPPublicKey key,
+      Optional<Octets> userId,
+      List<SignatureSubpacket> unhashed) {
+    public ToBeSigned toBeSigned() {
+      return signature.toBeSigned(what);
+    }
+  }
+
+  /** Sets the expiry of the primary key or of a subkey. */
+  public List<Edit> expire(OpenPgpCertificate.Key key, Expiry expiry) throws IOException {
+    requireUnrevoked(key);
+    Optional<Instant> end = expiry.after(now);
+    if (!key.isPrimary()) {
+      PGPSignature old = key.binding().orElseThrow();
+      List<SignatureSubpacket> back =
+          Stream.of(old.getHashedSubPackets(), old.getUnhashedSubPackets())
+              .flatMap(
+                  area -> Stream.of(area.getSubpackets(SignatureSubpacketTags.EMBEDDED_SIGNATURE)))
+              .toList();
+      return List.of(
+          overKey(
+              "set a subkey's expiry",
+              PGPSignature.SUBKEY_BINDING,
+              key.packet(),
+              after(old),
+              renewed(old, key, end),
+              back));
+    }
+    // Programs differ in which self-signature they take the expiry from.
+    List<Edit> all = new ArrayList<>();
+    for (UserId one : certificate.userIds()) {
+      List<SignatureSubpacket> fields = renewed(one.certification(), key, end);
+      if (all.isEmpty()) {
+        fields.add(new PrimaryUserID(false, true));
+      }
+      all.add(overUserId("set the expiry", one.raw(), after(one.certification()), fields));
+    }
+    Optional<PGPSignature> direct = direct();
+    if (direct.isPresent()) {
+      all.add(
+          overKey(
+              "set the expiry",
+              PGPSignature.DIRECT_KEY,
+              primary(),
+              after(direct.get()),
+              renewed(direct.get(), key, end),
+              List.of()));
+    }
+    if (all.isEmpty()) {
+      throw noSelfSignature();
+    }
+    return all;
+  }
+
+  /** Adds a user ID, with the expiry and the preferences that the key has. */
+  public List<Edit> addUserId(String text) throws IOException {
+    KeyCertification.requireUserId(text);
+    OpenPgpCertificate.Key key = certificate.primary();
+    requireUnrevoked(key);
+    Octets raw = Octets.of(text.getBytes(StandardCharsets.UTF_8));
+    if (certificate.userIds().stream().anyMatch(one -> one.raw().equals(raw))) {
+      throw new FormatException("the key has that user ID already: give another");
+    }
+    PGPSignature model =
+        certificate.userIds().stream()
+            .findFirst()
+            .map(UserId::certification)
+            .or(this::direct)
+            .orElseThrow(CertificateEdits::noSelfSignature);
+    return List.of(
+        overUserId("add a user ID", raw, after(model), renewed(model, key, key.expires())));
+  }
+
+  /** Checks what {@link #bind} would refuse, before the subkey's approvers are asked. */
+  public void requireBindable(SigningKey subkey, Expiry expiry) {
+    requireUnrevoked(certificate.primary());
+    Optional<Instant> unused = expiry.after(now);
+    if (!certificate.find(subkey.publicKey()).isEmpty()) {
+      throw new FormatException(
+          "key %s is part of this OpenPGP key already: use 'expire', or bind a new key"
+              .formatted(subkey.name()));
+    }
+  }
+
+  /** Adds a signing subkey, with the packet of its back-signature. */
+  public List<Edit> bind(SigningKey subkey, Expiry expiry, byte[] back) throws IOException {
+    requireBindable(subkey, expiry);
+    PublicKeyPacket own = OpenPgpKey.of(subkey).packet();
+    List<SignatureSubpacket> fields =
+        new ArrayList<>(List.of(new KeyFlags(false, KeyFlags.SIGN_DATA)));
+    expiry.after(now).ifPresent(end -> fields.add(lifetime(subkey.created(), end)));
+    try {
+      PGPPublicKey key =
+          new PGPPublicKey(
+              new PublicSubkeyPacket(
+                  own.getVersion(), own.getAlgorithm(), own.getTime(), own.getKey()),
+              new JcaKeyFingerprintCalculator());
+      PGPSignature consent = new PGPSignature(new BCPGInputStream(new ByteArrayInputStream(back)));
+      consent.init(new BcPGPContentVerifierBuilderProvider(), key);
+      if (!consent.verifyCertification(primary(), key)) {
+        throw new PGPException("it does not verify");
+      }
+      var unhashed = new PGPSignatureSubpacketGenerator();
+      unhashed.addEmbeddedSignature(false, consent);
+      return List.of(
+          overKey(
+              "bind the subkey " + subkey.name(),
+              PGPSignature.SUBKEY_BINDING,
+              key,
+              notBefore(subkey.created()),
+              fields,
+              List.of(unhashed.generate().toArray())));
+    } catch (PGPException e) {
+      throw new FormatException(
+          FormatException.Kind.CHANGED,
+          "the subkey's back-signature is damaged: delete the .pending file to ask again");
+    }
+  }
+
+  /** Revokes the primary key or a subkey. A revoked one can be revoked again, as compromised. */
+  public List<Edit> revoke(OpenPgpCertificate.Key key, Cause cause) throws IOException {
+    if (cause != Cause.COMPROMISED) {
+      requireUnrevoked(key);
+    }
+    return List.of(
+        overKey(
+            key.isPrimary() ? "make a revocation certificate" : "revoke a subkey",
+            key.isPrimary() ? PGPSignature.KEY_REVOCATION : PGPSignature.SUBKEY_REVOCATION,
+            key.packet(),
+            key.binding().map(this::after).orElse(now),
+            List.of(new RevocationReason(false, cause.code, "")),
+            List.of()));
+  }
+
+  /** Returns the certificate with the edits, given the ring's value for each. */
+  public OpenPgpCertificate apply(List<Edit> edits, List<Octets> values) throws IOException {
+    PGPPublicKeyRing ring = certificate.ring();
+    for (int i = 0; i < edits.size(); i++) {
+      Edit edit = edits.get(i);
+      PGPSignature made =
+          Signatures.parse(edit.signature().packet(values.get(i), edit.unhashed())).get(0);
+      PGPPublicKey key =
+          Objects.requireNonNullElse(ring.getPublicKey(edit.key().getFingerprint()), edit.key());
+      ring =
+          PGPPublicKeyRing.insertPublicKey(
+              ring,
+              edit.userId().isPresent()
+                  ? PGPPublicKey.addCertification(key, edit.userId().get().toByteArray(), made)
+                  : PGPPublicKey.addCertification(key, made));
+    }
+    return OpenPgpCertificate.of(ring);
+  }
+
+  private PGPPublicKey primary() {
+    return certificate.primary().packet();
+  }
+
+  private Edit overKey(
+      String what,
+      int type,
+      PGPPublicKey key,
+      Instant time,
+      List<SignatureSubpacket> fields,
+      List<SignatureSubpacket> unhashed)
+      throws IOException {
+    PublicKeyPacket signer = primary().getPublicKeyPacket();
+    byte[] over =
+        key.isMasterKey()
+            ? KeySignature.over(signer)
+            : KeySignature.over(signer, key.getPublicKeyPacket());
+    return new Edit(
+        what,
+        new KeySignature(type, signer, algorithm, time, over, fields),
+        key,
+        Optional.empty(),
+        unhashed);
+  }
+
+  private Edit overUserId(String what, Octets userId, Instant time, List<SignatureSubpacket> fields)
+      throws IOException {
+    PublicKeyPacket signer = primary().getPublicKeyPacket();
+    byte[] over = KeyCertification.over(KeySignature.over(signer), userId.toByteArray());
+    return new Edit(
+        what,
+        new KeySignature(
+            PGPSignature.POSITIVE_CERTIFICATION, signer, algorithm, time, over, fields),
+        primary(),
+        Optional.of(userId),
+        List.of());
+  }
+
+  /** Returns the newest signature over the primary key alone that states its uses or expiry. */
+  private Optional<PGPSignature> direct() {
+    List<PGPSignature> all = new ArrayList<>();
+    primary().getSignaturesOfType(PGPSignature.DIRECT_KEY).forEachRemaining(all::add);
+    return all.stream()
+        .filter(this::statesProperties)
+        .max(Comparator.comparing(one -> one.getCreationTime().toInstant()));
+  }
+
+  private boolean statesProperties(PGPSignature direct) {
+    try {
+      direct.init(new BcPGPContentVerifierBuilderProvider(), primary());
+      return direct.verifyCertification(primary())
+          && Stream.of(SignatureSubpacketTags.KEY_FLAGS, SignatureSubpacketTags.KEY_EXPIRE_TIME)
+              .anyMatch(direct.getHashedSubPackets()::hasSubpacket);
+    } catch (PGPException | RuntimeException ofAnotherKey) {
+      return false;
+    }
+  }
+
+  private static List<SignatureSubpacket> renewed(
+      PGPSignature old, OpenPgpCertificate.Key key, Optional<Instant> end) {
+    List<SignatureSubpacket> fields = new ArrayList<>(List.of(old.getHashedSubPackets().toArray()));
+    fields.removeIf(
+        one ->
+            NOT_COPIED.contains(one.getType())
+                || (one instanceof NotationData note && note.getNotationName().equals(SALT)));
+    end.ifPresent(time -> fields.add(lifetime(key.created(), time)));
+    return fields;
+  }
+
+  private static SignatureSubpacket lifetime(Instant created, Instant end) {
+    return new KeyExpirationTime(false, end.getEpochSecond() - created.getEpochSecond());
+  }
+
+  /** A signature supersedes another only if it is later. */
+  private Instant after(PGPSignature old) {
+    return notBefore(old.getCreationTime().toInstant().plusSeconds(1));
+  }
+
+  private Instant notBefore(Instant earliest) {
+    return now.isBefore(earliest) ? earliest : now;
+  }
+
+  private static void requireUnrevoked(OpenPgpCertificate.Key key) {
+    if (key.revocation().isPresent()) {
+      throw new FormatException(
+          "the OpenPGP key %s is revoked, which is final: use another key"
+              .formatted(key.fingerprint()));
+    }
+  }
+
+  private static FormatException noSelfSignature() {
+    return new FormatException(
+        "the key has no valid self-signature: give the file that was published");
+  }
+}
