@@ -11,7 +11,7 @@ const MINUTES = new Intl.DateTimeFormat('en-GB', { hour: '2-digit', minute: '2-d
 const HOURS = new Intl.DateTimeFormat('en-GB', { weekday: 'short', hour: '2-digit', minute: '2-digit' });
 
 /** @type {Record<string, string>} */
-const KINDS = { card: 'Approver’s card', tls: 'TLS certificate', delegation: 'Delegation', ca: 'CA certificate' };
+const KINDS = { card: 'Approver’s card', tls: 'TLS certificate', delegation: 'Delegation', ca: 'CA certificate', openpgp: 'OpenPGP key' };
 
 /** @param {number} value */
 const count = (value) => value.toLocaleString('en');
@@ -63,7 +63,7 @@ export async function activityPage(visit) {
 export async function expiriesPage(visit) {
   /** @param {number} left seconds */
   const urgency = (left) => (left <= 0 ? badge('Expired', 'bad') : left < 30 * DAY ? badge('Soon', 'warn') : badge('Valid', 'ok'));
-  return h('div', { class: 'stack' }, pageHead('Expiries', 'Cards, certificates and delegations, soonest first.'),
+  return h('div', { class: 'stack' }, pageHead('Expiries', 'Cards, certificates, OpenPGP keys and delegations, soonest first.'),
     await live(visit, '/expiries', (/** @type {{time: number, expiries: {kind: string, name: string, notAfter: number}[]}} */ { time: now, expiries }) =>
       card(null, expiries.length
         ? table('Expiries', ['Name', 'Kind', 'Expires', 'Date', 'State'], expiries.map(({ kind, name, notAfter }) => [

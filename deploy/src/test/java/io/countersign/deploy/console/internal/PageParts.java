@@ -84,7 +84,11 @@ public final class PageParts {
     String text = "\uFEFF" + new String(file.octets(), StandardCharsets.UTF_8);
     return Part.json(
         json -> {
-          byte[] reply = rendering.evidence(call(completed(json))).body().toByteArray();
+          byte[] reply =
+              rendering
+                  .evidence(call(completed(json)), new FormatKeys((path, caller) -> json))
+                  .body()
+                  .toByteArray();
           Part.accepted(Json.read("reply", reply, JsonNode.class).path("good").booleanValue());
         },
         Map.of("evidence", text, "document", document, "signature", signature),

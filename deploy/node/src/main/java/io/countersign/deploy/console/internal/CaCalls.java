@@ -114,6 +114,15 @@ final class CaCalls {
     return WebRoute.post(ConsoleRoutes.CA_DATABASE, LOOKUP_BYTES, this::lookUp);
   }
 
+  /** Returns the keys, whose OpenPGP certificates the coordinator keeps beside the database. */
+  FormatKeys keys() {
+    return new FormatKeys(
+        (path, call) -> {
+          admission.accept(call);
+          return database.get(path, call);
+        });
+  }
+
   private Reply lookUp(WebRoute.Call call) throws InterruptedException {
     admission.accept(call);
     String path = Posted.of(call.body().read()).text("path");

@@ -40,14 +40,15 @@ final class ConsoleRoutes {
       WebRoute.Handler desk) {}
 
   static List<WebRoute> of(Backend node, Rendering rendering, CaCalls ca) {
-    FileSignatures files = new FileSignatures(rendering.records());
+    FileSignatures files = new FileSignatures(rendering.records(), ca.keys());
     return List.of(
         WebRoute.get(HELLO, node.hello()),
         WebRoute.post(STORE, STORE_BYTES, node.store()),
         WebRoute.post(HOST, HOST_BYTES, node.host()),
         WebRoute.post(DESK, DESK_BYTES, node.desk()),
         WebRoute.post("/api/review", rendering.maxBytes(), rendering::review),
-        WebRoute.post("/api/evidence", rendering.maxBytes(), rendering::evidence),
+        WebRoute.post(
+            "/api/evidence", rendering.maxBytes(), call -> rendering.evidence(call, ca.keys())),
         WebRoute.post("/api/history", SMALL_BYTES, rendering::history),
         WebRoute.post("/api/signing-input", FileSignatures.MAX_BYTES, files::signingInput),
         WebRoute.post("/api/signature-file", rendering.maxBytes(), files::signatureFile),

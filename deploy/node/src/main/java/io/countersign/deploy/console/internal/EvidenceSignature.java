@@ -7,6 +7,7 @@ import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FromDigest;
 import io.countersign.client.internal.format.Terms;
+import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
@@ -31,12 +32,25 @@ record EvidenceSignature(String extension, Octets content, boolean whole) {
    * @param ring as it was at the time of signing
    * @param findings of verified evidence
    */
-  static Optional<EvidenceSignature> of(Ring ring, Findings findings) throws IOException {
+  static Optional<EvidenceSignature> of(
+      Ring ring, Findings findings, FormatKeys keys, WebRoute.Call call)
+      throws IOException, InterruptedException {
     SigningRequest request = findings.request();
     Ring.KeySet key = ring.key(request.key()).orElseThrow();
-    return key.record().unwraps()
-        ? Optional.empty()
-        : Optional.of(of(request, SigningKey.of(ring, key), findings.signature().octets()));
+    if (key.record().unwraps()) {
+      return Optional.empty();
+    }
+    Octets value = findings.signature().octets();
+    EvidenceSignature listed = of(request, SigningKey.of(ring, key), value);
+    if (listed.whole()) {
+      return Optional.of(listed);
+    }
+    String format = NamedFile.of(request).map(NamedFile::format).orElse("");
+    try {
+      return Optional.of(of(request, keys.of(ring, key, format, call), value));
+    } catch (FormatException noCertificate) {
+      return Optional.of(listed);
+    }
   }
 
   static EvidenceSignature of(SigningRequest request, SigningKey key, Octets value)

@@ -7,6 +7,7 @@ import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FromDigest;
 import io.countersign.client.internal.formats.Formats;
+import io.countersign.client.internal.openpgp.OpenPgpKey;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.Reply;
@@ -16,6 +17,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.ByteArrayInputStream;
@@ -34,7 +36,7 @@ import java.util.Optional;
  * The two halves of a signature format, for a signed-in page. They keep nothing and submit nothing.
  * Their only document is the message of an Ed25519 key, without which no signature verifies.
  */
-record FileSignatures(VerifiedRecords records) {
+record FileSignatures(VerifiedRecords records, FormatKeys keys) {
   /** Room for a file of certificates. */
   static final int MAX_BYTES = 384 * 1024;
 
@@ -52,8 +54,10 @@ record FileSignatures(VerifiedRecords records) {
             .filter(one -> one <= SigningRequest.LAST_SECOND)
             .orElseThrow(() -> Posted.malformed("time", "seconds since 1970"));
     try {
-      return Reply.json(
-          input(posted, options(ring, posted.text("key"), algorithm(posted), time, posted)));
+      FormatOptions options =
+          options(ring, posted.text("key"), algorithm(posted), time, posted, call);
+      keys.requireInForce(options.key(), posted.text("format"), options.time(), call);
+      return Reply.json(input(posted, options));
     } catch (FormatException e) {
       throw refused(String.valueOf(e.getMessage()));
     }
@@ -68,7 +72,8 @@ record FileSignatures(VerifiedRecords records) {
           file(
               posted,
               request,
-              options(ring, request.key(), request.algorithm(), request.notBefore(), posted)));
+              options(
+                  ring, request.key(), request.algorithm(), request.notBefore(), posted, call)));
     } catch (FormatException e) {
       throw refused(String.valueOf(e.getMessage()));
     }
@@ -93,9 +98,20 @@ record FileSignatures(VerifiedRecords records) {
     if (format.isEmpty()) {
       return new SignatureFile(".sig", signature);
     }
+    requireSameFingerprint(request, options.key());
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     format.get().attach(FromDigest.NO_INPUT, options, new Prepared(signed), signature, out);
     return new SignatureFile(format.get().output(""), Octets.of(out.toByteArray()));
+  }
+
+  /** The fingerprint is signed, so a packet with another would not verify. */
+  private static void requireSameFingerprint(SigningRequest request, SigningKey key) {
+    Optional<String> signed =
+        NamedFile.of(request).map(file -> file.parameters().get("fingerprint"));
+    if (signed.isPresent() && !signed.get().equals(OpenPgpKey.of(key).fingerprint())) {
+      throw refused(
+          "the key's OpenPGP fingerprint has changed since the request: sign the file again");
+    }
   }
 
   private static ToBeSigned again(SigningRequest request, Octets content, String otherwise) {
@@ -140,12 +156,18 @@ record FileSignatures(VerifiedRecords records) {
     }
   }
 
-  private static FormatOptions options(
-      Ring ring, String name, SignatureAlgorithm algorithm, long time, Posted posted) {
+  private FormatOptions options(
+      Ring ring,
+      String name,
+      SignatureAlgorithm algorithm,
+      long time,
+      Posted posted,
+      WebRoute.Call call)
+      throws InterruptedException {
     Ring.KeySet key =
         ring.key(name).orElseThrow(() -> Posted.malformed("key", "a key of this ring"));
     return new FormatOptions(
-        SigningKey.of(ring, key),
+        keys.of(ring, key, posted.text("format"), call),
         algorithm,
         posted.optionalBytes("certificates").map(FileSignatures::chain).orElse(List.of()),
         Instant.ofEpochSecond(time),

@@ -149,7 +149,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
     return Reply.json(new Listing(ring, all.size() - 1L, part));
   }
 
-  Reply evidence(WebRoute.Call call) throws IOException, InterruptedException {
+  Reply evidence(WebRoute.Call call, FormatKeys keys) throws IOException, InterruptedException {
     Octets pin = records.ring(call).genesis();
     Posted posted = Posted.of(call.body().read());
     String text = posted.text("evidence").replaceFirst("^\uFEFF", "").strip() + "\n";
@@ -167,7 +167,8 @@ record Rendering(VerifiedRecords records, int maxBytes) {
       }
       Optional<EvidenceSignature> released =
           posted.flag("withSignature")
-              ? EvidenceSignature.of(TrustAnchor.of(pin).verify(file.records()), report.findings())
+              ? EvidenceSignature.of(
+                  TrustAnchor.of(pin).verify(file.records()), report.findings(), keys, call)
               : Optional.empty();
       return Reply.json(
           new Good(

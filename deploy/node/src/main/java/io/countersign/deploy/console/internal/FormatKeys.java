@@ -1,0 +1,61 @@
+package io.countersign.deploy.console.internal;
+
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.openpgp.KeyCertificates;
+import io.countersign.deploy.web.internal.Refusal;
+import io.countersign.deploy.web.internal.WebRoute;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Gives a page's call a key with the OpenPGP fingerprint that every other requester uses. */
+record FormatKeys(CaCalls.Database database) {
+  private static final int NOT_FOUND = 404;
+
+  private record Stored(Octets certificate) {}
+
+  /**
+   * @throws FormatException if the key's certificate is needed, and is missing or not its own
+   * @throws Refusal if the coordinator cannot be asked for it
+   */
+  SigningKey of(Ring ring, Ring.KeySet key, String format, WebRoute.Call caller)
+      throws InterruptedException {
+    return format.equals("openpgp") && key.record().imported()
+        ? KeyCertificates.dated(ring, key, certificate(key.name(), caller))
+        : SigningKey.of(ring, key);
+  }
+
+  /**
+   * @throws FormatException if OpenPGP verifiers would reject a signature of that time
+   */
+  void requireInForce(SigningKey key, String format, Instant time, WebRoute.Call caller)
+      throws InterruptedException {
+    if (!format.equals("openpgp")) {
+      return;
+    }
+    Optional<String> lapse =
+        certificate(key.name(), caller)
+            .flatMap(stored -> KeyCertificates.placeOf(key, stored).lapse(time));
+    if (lapse.isPresent()) {
+      throw new FormatException(
+          "the OpenPGP key of %s %s: choose another key, or tell an administrator"
+              .formatted(key.name(), lapse.get()));
+    }
+  }
+
+  private Optional<Octets> certificate(String key, WebRoute.Call caller)
+      throws InterruptedException {
+    try {
+      byte[] answer = database.get("/v1/keys/" + key + "/openpgp", caller);
+      return Optional.of(Json.readIgnoringUnknown("api", answer, Stored.class).certificate());
+    } catch (Refusal e) {
+      if (e.status() == NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+}
