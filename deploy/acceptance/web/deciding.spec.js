@@ -220,6 +220,14 @@ test('a file that cannot be compared raises no alarm, and does not stop the appr
   await look('copy-unknown');
 });
 
+test('an OpenPGP key signature names no file, and asks for no copy', async () => {
+  const subject = { name: 'packets', size: 4, sha256: '00'.repeat(32), format: 'openpgp-key', parameters: { packets: 'mQAAAA==' } };
+  await open(ring.ask('OpenPGP key signature: bind a subkey', Buffer.of(0x99, 0, 0, 0), { v: 3, subject }));
+  assert.ok(await canApprove());
+  assert.equal(await page.getByText('Stated by the requester').count(), 0);
+  assert.equal(await page.locator('input[type=file]').count(), 0);
+});
+
 test('a batch with a large file needs copies, as the file alone does', async () => {
   const { name, purpose, alg, size, digest } = cases.find((one) => one.file === 'text-1048653' && one.format === 'openpgp' && !one.wanted.subject).wanted;
   const entries = [{ name, purpose, alg, size, digest }, described('notes.txt', 'notes')].map((entry) => ({ ...entry, content: '' }));

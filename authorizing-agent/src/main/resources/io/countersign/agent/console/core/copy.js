@@ -3,7 +3,7 @@
 import { descriptionIn } from './authenticode.js';
 import { equal, fromBase64, fromBase64url, hex, latin1 } from './bytes.js';
 import { CONTENT_TYPE, DATA, MESSAGE_DIGEST, SIGNING_CERTIFICATE, readAttributes } from './der.js';
-import { SIGNATURE_BYTES, compareAs, trimmed, trustedComment } from './derive.js';
+import { SIGNATURE_BYTES, compareAs, textOf, trimmed, trustedComment } from './derive.js';
 import { hashFile, isDocument } from './digest.js';
 import { CheckFailed } from './errors.js';
 import { bytesOf } from './fields.js';
@@ -12,7 +12,7 @@ import { readJson } from './json.js';
 import { trailerIn } from './openpgp.js';
 import { hasControls } from './request.js';
 import { isRpm, readRpm } from './rpm.js';
-import { FILE_PURPOSES, parseName } from './subject.js';
+import { FILE_PURPOSES, isKeySignature, parseName, statedFile } from './subject.js';
 import { isZip } from './zip.js';
 
 /** @import {Bytes} from './bytes.js' */
@@ -30,6 +30,7 @@ import { isZip } from './zip.js';
 const LARGEST_ENCLOSED = 1 << 20;
 const LARGEST_KEY = 64 << 10;
 const LONGEST_NAME = 120;
+const HASH_BYTES = 64;
 const KEY_LINE = /^[ \t]*(?:ssh|ecdsa|sk)-\S+[ \t]+(AAAA[\w+/=]+)/gm;
 /** The form of RFC 4716, which PuTTY writes. */
 const KEY_BLOCK = /^(AAAA[\w+/=\s]+)---- END SSH2 PUBLIC KEY/gm;
@@ -82,7 +83,9 @@ async function asFileOrHeader(file, wanted, terms, watch) {
   if (rpm instanceof CheckFailed) return { verdict: 'differs', why: rpm.message };
   for (const part of [rpm.header, new Blob([rpm.header, rpm.payload])]) {
     const inner = await compareAs(part, wanted, terms, watch);
-    if (inner.verdict === 'matches') return judged(true, 'rpm', { ...rpm.facts, ...inner.parameters });
+    if (inner.verdict !== 'matches') continue;
+    if (part === rpm.header && !rpm.coversPayload) return unknown('its header is the signed one, but has no digest of its payload');
+    return judged(true, 'rpm', { ...rpm.facts, ...inner.parameters });
   }
   return found;
 }
@@ -140,7 +143,8 @@ async function jar(file, wanted, watch) {
 async function minisign(file, wanted, watch) {
   const part = trustedComment(wanted.content) ? 'comment' : '';
   const possible = wanted.alg === 'Ed25519' && !parseName(wanted.name).parameters.time && (part || wanted.size === SIGNATURE_BYTES);
-  return possible ? compareAs(file, wanted, { format: 'minisign', parameters: { part } }, watch) : undefined;
+  const found = possible ? await compareAs(file, wanted, { format: 'minisign', parameters: { part } }, watch) : undefined;
+  return found?.verdict === 'differs' && !part && !parseName(wanted.name).format ? undefined : found;
 }
 
 /** @type {Format} */
@@ -150,8 +154,10 @@ async function dsse(file, wanted, watch) {
 }
 
 /** Bytes in no known format do not rule out a file that a tool signs in a way of its own. @type {Format} */
-async function ofAnotherTool(file, { content, name }) {
+async function ofAnotherTool(file, { alg, content, name }) {
   if (!content || parseName(name).format) return undefined;
+  // An Ed25519 key takes no digest, so a tool that hashes first sends the hash as the message.
+  if (alg === 'Ed25519' && content.length === HASH_BYTES && file.size !== HASH_BYTES && !textOf(content)) return FOREIGN;
   const xml = /^<(\w+:)?SignedInfo/.test(latin1(content.subarray(0, 64)));
   return xml || (content.includes(0) && !CONTAINER.test(hex(content.subarray(0, 4))) && await isContainer(file)) ? FOREIGN : undefined;
 }
@@ -195,7 +201,8 @@ async function withSubject(file, wanted, subject, watch) {
 
 /** @param {Blob} file of any size @param {Wanted} wanted @param {Watch} [watch] @returns {Promise<Finding>} */
 export async function compareCopy(file, wanted, watch = {}) {
-  const { name, purpose, size, form, content, subject } = wanted;
+  const { purpose, size, form, content } = wanted;
+  const subject = statedFile(wanted);
   if (subject) return withSubject(file, wanted, subject, watch);
   if (await isDocument(file, wanted, watch)) return judged(true, 'raw');
   if (size < 0) return unknown('it has another digest, but the requester’s tool may have sent the digest of a structure that it made from the file');
@@ -203,7 +210,7 @@ export async function compareCopy(file, wanted, watch = {}) {
   if (content && purpose === 'licence') return licence(file, content, watch);
   if (content && purpose === 'x509') return unknown('it is no certificate request: choose the CSR');
   const gone = !content && form === 'content' && unknown('the coordinator no longer has the signed bytes');
-  if (!FILE_PURPOSES.includes(purpose) || (content && name.startsWith('OpenPGP key certification of '))) {
+  if (!FILE_PURPOSES.includes(purpose) || isKeySignature(wanted)) {
     return gone || unknown('the request is not made from a file, so judge it by what the sheet shows');
   }
   let finding;

@@ -61,7 +61,8 @@ const openPgp = (clear) => async (file, { alg }, stated, watch) => {
 
 /** @type {Format} */
 async function rpm(file, wanted, stated, watch) {
-  const { header, facts } = await readRpm(file, watch);
+  const { header, coversPayload, facts } = await readRpm(file, watch);
+  requireIntact(coversPayload, 'its header has no digest of its payload');
   const { signed, parameters } = await openPgp(false)(header, wanted, stated, watch);
   return { signed, parameters: { ...facts, ...parameters } };
 }
@@ -107,7 +108,7 @@ async function jar(file, wanted, _, watch) {
 }
 
 /** Gives nothing unless the bytes are UTF-8. @param {Bytes} bytes */
-function textOf(bytes) {
+export function textOf(bytes) {
   const text = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes);
   return equal(utf8(text), bytes) ? text : undefined;
 }

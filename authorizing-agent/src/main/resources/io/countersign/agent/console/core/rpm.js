@@ -37,7 +37,10 @@ async function headerAt(file, start) {
   return { bytes, rows, value, end: start + length };
 }
 
-/** Returns the header and what it says, once it is known to stand for the payload. @param {Blob} file @param {import('./digest.js').Watch} watch */
+/**
+ * Returns the header and what it says. `coversPayload` is true if it has the payload's digest, which is then checked.
+ * @param {Blob} file @param {import('./digest.js').Watch} watch
+ */
 export async function readRpm(file, watch) {
   requireIntact(await isRpm(file), 'it is no RPM package');
   const signatures = await headerAt(file, LEAD_BYTES);
@@ -47,10 +50,9 @@ export async function readRpm(file, watch) {
     requireIntact(['', own].includes(signatures.value(tag).toLowerCase()), 'its header does not match its digest');
   }
   const payload = value(PAYLOAD_SHA256, STRINGS).toLowerCase();
-  requireIntact(payload, 'its header has no digest of its payload');
-  requireIntact(payload === await hashFile(file.slice(end), 'SHA-256', watch), 'its payload does not match the digest in its header');
+  requireIntact(!payload || payload === await hashFile(file.slice(end), 'SHA-256', watch), 'its payload does not match the digest in its header');
   const epoch = value(EPOCH, INT32);
   const version = `${epoch && `${epoch}:`}${value(VERSION)}-${value(RELEASE)}`;
   const architecture = rows.has(SOURCE_PACKAGE) && !rows.has(SOURCE_RPM) ? 'src' : value(ARCH);
-  return { header: new Blob([bytes]), payload: file.slice(end), facts: { package: value(NAME), version, architecture } };
+  return { header: new Blob([bytes]), payload: file.slice(end), coversPayload: payload !== '', facts: { package: value(NAME), version, architecture } };
 }

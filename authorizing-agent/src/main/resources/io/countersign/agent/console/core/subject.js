@@ -27,5 +27,15 @@ export function parseName(name) {
 /** @param {string} name a request's */
 export const plainName = (name) => parseName(name).name;
 
+/** The subject of an OpenPGP key signature carries its packets, and is no file. @param {Pick<Document, 'subject'>} document */
+export const statedFile = ({ subject }) => (subject?.format === 'openpgp-key' ? undefined : subject);
+
+/**
+ * Returns true if the name says so, and the bytes may be a key's packets or their hash. The node's description reads them.
+ * @param {Pick<Document, 'name' | 'alg' | 'subject'> & {content: Uint8Array | null}} document
+ */
+export const isKeySignature = ({ name, alg, subject, content }) => !statedFile({ subject }) &&
+  /^OpenPGP key (certification of|signature:) /.test(name) && (alg === 'Ed25519' ? content?.length === 64 : content?.[0] === 0x99);
+
 /** @param {Pick<Document, 'name' | 'subject'>} document @returns {Subject} */
-export const fileOf = ({ name, subject }) => subject ?? { ...parseName(name), size: -1, sha256: '' };
+export const fileOf = (document) => statedFile(document) ?? { ...parseName(document.name), size: -1, sha256: '' };

@@ -2,7 +2,7 @@
 import { base64url, fromBase64 } from '../core/bytes.js';
 import { readJson } from '../core/json.js';
 import { ADMIN_KEY } from '../core/ring.js';
-import { fileOf } from '../core/subject.js';
+import { fileOf, statedFile } from '../core/subject.js';
 import { dateTime, fill, h, safeText, size } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { badge, button, errorNotice, facts, notice } from '../ui/parts.js';
@@ -211,7 +211,7 @@ export function batchList(entries, describe) {
     list.append(...entries.slice(FIRST_ENTRIES).map((entry, at) => item(entry, at + FIRST_ENTRIES)));
     keepingFocus(() => more && more.remove());
   });
-  const stated = entries.some((entry) => entry.subject) && h('p', { class: 'muted small' }, 'Each file is as the requester states it, until your copy matches.');
+  const stated = entries.some(statedFile) && h('p', { class: 'muted small' }, 'Each file is as the requester states it, until your copy matches.');
   return { element: h('div', { class: 'stack' }, stated, list, more), marks };
 }
 

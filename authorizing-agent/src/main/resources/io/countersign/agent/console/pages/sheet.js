@@ -7,7 +7,7 @@ import { hashOf } from '../core/digest.js';
 import { CallFailed, CheckFailed, NotAllowed } from '../core/errors.js';
 import { nameWarnings } from '../core/names.js';
 import { isOwn, serves } from '../core/rights.js';
-import { fileOf } from '../core/subject.js';
+import { fileOf, isKeySignature } from '../core/subject.js';
 import { hashWords } from '../core/words.js';
 import { dateTime, fill, h, safeText, time, withoutCodes } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
@@ -158,7 +158,8 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
   const csr = content !== null && request.purpose === 'x509';
   const publicKey = ring.key(request.key)?.modulus ?? '';
   const single = oneCopy(opened.id, { ...request, content, publicKey }, showCopy);
-  const copies = !grant && !['admin', 'unlock', 'unwrap'].includes(request.purpose) && copiesCard({
+  const aboutKey = (batch ?? [{ ...request, content }]).every((one) => isKeySignature(one) && !needsCopy(one));
+  const copies = !grant && !aboutKey && !['admin', 'unlock', 'unwrap'].includes(request.purpose) && copiesCard({
     compare: batch && list ? batchCopies(opened.id, batch.map((entry) => ({ ...entry, publicKey })), list.marks) : csr ? csrCopy(judgeCsr, single) : single,
     several: Boolean(batch), csr, spoken: request.size < 0 ? request : null, onMatch, signal,
   });

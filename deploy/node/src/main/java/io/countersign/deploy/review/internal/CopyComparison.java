@@ -10,6 +10,8 @@ import io.countersign.client.internal.rpm.RpmPackage;
 import io.countersign.client.internal.ssh.SshFiles;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.ssh.SshCertificate;
 import io.countersign.protocol.internal.subject.NamedFile;
@@ -58,7 +60,7 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
             && NamedFile.of(request).filter(file -> file.format().equals("openpgp")).isPresent()
             && isRpm(copy);
     try {
-      return mayBeRpmsign && signsHeader(request, key, content, copy) ? inFormat("rpm") : found;
+      return mayBeRpmsign ? withHeader(request, key, content, copy).orElse(found) : found;
     } catch (FormatException damaged) {
       return differs(ANOTHER, SafeText.line(String.valueOf(damaged.getMessage())));
     }
@@ -68,7 +70,7 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
       SigningRequest request, PublicKey key, Optional<Octets> content, Path copy)
       throws IOException {
     FileSubject subject = request.subject();
-    if (subject == null) {
+    if (subject == null || subject.format().equals("openpgp-key")) {
       return withoutSubject(request, key, content, copy);
     }
     SubjectCheck check = SubjectCheck.of(request, key, content, copy);
@@ -93,20 +95,27 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
    * rpmsign hands over a package's header. For a version 3 signature it asks again, with the
    * payload.
    */
-  private static boolean signsHeader(
+  private static Optional<CopyComparison> withHeader(
       SigningRequest request, PublicKey key, Optional<Octets> content, Path rpm)
       throws IOException {
     Path part = Files.createTempFile("countersign-", ".part");
     try (InputStream in = Files.newInputStream(rpm);
         OutputStream out = Files.newOutputStream(part)) {
-      RpmPackage checked = RpmPackage.read(rpm);
+      RpmPackage headers = RpmPackage.readHeaders(rpm);
+      boolean coversPayload = headers.fields().payloadSha256().isPresent();
+      RpmPackage checked = coversPayload ? RpmPackage.read(rpm) : headers;
       out.write(checked.header());
       if (direct(request, key, content, part).format.equals("openpgp")) {
-        return true;
+        return Optional.of(
+            coversPayload
+                ? inFormat("rpm")
+                : unknown("its header is the signed one, but has no digest of its payload"));
       }
       in.skipNBytes(checked.headerStart() + checked.header().length);
       in.transferTo(out);
-      return direct(request, key, content, part).format.equals("openpgp");
+      return direct(request, key, content, part).format.equals("openpgp")
+          ? Optional.of(inFormat("rpm"))
+          : Optional.empty();
     } finally {
       Files.delete(part);
     }
@@ -132,10 +141,18 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
     }
     if (!List.of(RequestKind.DOCUMENT, RequestKind.CMS, RequestKind.JWS, RequestKind.LICENCE)
             .contains(kind)
-        || (content.isPresent() && KeyCertification.isNamedAsOne(request))) {
+        || content.filter(bytes -> isKeySignature(request, bytes.toByteArray())).isPresent()) {
       return unknown("the request is not made from a file, so judge it by what the sheet shows");
     }
     return withFormats(request, key, content, copy);
+  }
+
+  /** Returns true if the name says so, and the bytes may be a key's packets or their hash. */
+  private static boolean isKeySignature(SigningRequest request, byte[] content) {
+    return (KeyCertification.isNamedAsOne(request) || request.name().startsWith(KeySignatures.NAME))
+        && (KeyType.of(request.algorithm()).signsDigest()
+            ? content.length > 0 && content[0] == (byte) 0x99
+            : content.length == request.algorithm().digestLength());
   }
 
   private static boolean isDocument(SigningRequest request, Path copy) throws IOException {
@@ -159,7 +176,9 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
       return inFormat(MinisignFormat.NAME);
     }
     boolean namesFormat = !NamedFile.plain(request.name()).equals(request.name());
-    return !namesFormat && OtherTools.mayHaveMade(content.get(), copy)
+    return !namesFormat
+            && (OtherTools.mayHaveMade(content.get(), copy)
+                || OtherTools.mayHaveHashed(request.algorithm(), bytes, copy))
         ? unknown(
             "another tool, such as jarsigner or apksigner, may have made the signed bytes from it")
         : differs(ANOTHER);

@@ -1,6 +1,7 @@
 package io.countersign.deploy.review.internal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.countersign.client.internal.cms.CmsFormat;
 import io.countersign.client.internal.formats.ApkSigning;
@@ -8,10 +9,12 @@ import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.client.internal.jar.JarFormat;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -26,6 +29,7 @@ final class OtherTools {
       List.of("504b0304", "edabeedb", "4d5a", "d0cf11e0", "25504446", "7f454c46");
 
   private static final int MAGIC_BYTES = 4;
+  private static final int HASH_BYTES = 64;
   private static final Pattern XML_SIGNATURE = Pattern.compile("<(\\w++:)?SignedInfo");
 
   private OtherTools() {}
@@ -41,6 +45,15 @@ final class OtherTools {
         || ApkSigning.describe(content).isPresent()
         || XML_SIGNATURE.matcher(text).lookingAt()
         || (text.indexOf('\0') >= 0 && !isContainer(bytes) && isContainer(copy));
+  }
+
+  /** An Ed25519 key takes no digest, so a tool that hashes first sends the hash as the message. */
+  static boolean mayHaveHashed(SignatureAlgorithm algorithm, byte[] content, Path copy)
+      throws IOException {
+    return algorithm == SignatureAlgorithm.ED25519
+        && content.length == HASH_BYTES
+        && Files.size(copy) != HASH_BYTES
+        && !Arrays.equals(new String(content, UTF_8).getBytes(UTF_8), content);
   }
 
   private static boolean isContainer(Path file) throws IOException {

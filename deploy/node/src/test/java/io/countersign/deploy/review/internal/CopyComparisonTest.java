@@ -8,6 +8,7 @@ import static io.countersign.protocol.thresholdrsa.SignatureAlgorithm.RSASSA_PKC
 import static io.countersign.protocol.thresholdrsa.SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA384;
 import static io.countersign.protocol.thresholdrsa.SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512;
 import static io.countersign.protocol.thresholdrsa.SignatureAlgorithm.RSASSA_PSS_SHA256;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -26,6 +27,7 @@ import io.countersign.client.internal.rpm.RpmPackage;
 import io.countersign.deploy.review.internal.CopyComparison.Verdict;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.ssh.SshCertificate;
 import io.countersign.protocol.internal.ssh.SshEncoding;
@@ -45,6 +47,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Date;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -128,6 +131,7 @@ class CopyComparisonTest {
     falseSubjects();
     packages();
     rpmsign();
+    rpmsignWithoutPayloadDigest();
     int usual = cases.size();
     if (REGENERATE) {
       table(LARGE);
@@ -399,10 +403,46 @@ class CopyComparisonTest {
     }
   }
 
+  private void rpmsignWithoutPayloadDigest() throws Exception {
+    Path rpm = sample(SAMPLES + "rpm/widget.rpm");
+    RpmPackage read = RpmPackage.read(rpm);
+    HexFormat hex = HexFormat.of();
+    // The digest's tag, 5092, becomes 5091.
+    byte[] header =
+        hex.parseHex(hex.formatHex(read.header()).replace("000013e400000008", "000013e300000008"));
+    String text = Files.readString(rpm, ISO_8859_1);
+    for (String hash : List.of("SHA-1", "SHA-256")) {
+      text =
+          text.replace(
+              DocumentDigests.hash(hash, read.header()).hex(),
+              DocumentDigests.hash(hash, header).hex());
+    }
+    byte[] whole = text.getBytes(ISO_8859_1);
+    int start = (int) read.headerStart();
+    System.arraycopy(header, 0, whole, start, header.length);
+    Path old = files.add("old.rpm", whole);
+    expect(piped(header), old, UNKNOWN, "");
+    expect(piped(read.header()), old, DIFFERS, "");
+    ToBeSigned withPayload = piped(Arrays.copyOfRange(whole, start, whole.length));
+    expect(withPayload, old, MATCHES, "rpm");
+    expect(withPayload, changed(old, -20), DIFFERS, "");
+  }
+
+  private ToBeSigned piped(byte[] part) throws Exception {
+    return prepare("openpgp", RSA, files.add("standard-input", part)).toBeSigned();
+  }
+
   private void otherTools() throws IOException {
     Path apk = files.jar("app.apk", "classes.dex", "a");
     ToBeSigned structure = ToBeSigned.of("app.apk", "document", RSA, new byte[] {44, 0, 0, 0, 40});
     expect(structure, apk, UNKNOWN, "");
+    ToBeSigned hash =
+        ToBeSigned.of(
+            "app", "document", ED25519, DocumentDigests.hash("SHA-512", new byte[1]).toByteArray());
+    expect(hash, apk, UNKNOWN, "");
+    expect(hash, files.add("any", "any file"), UNKNOWN, "");
+    expect(hash, files.add("other-hash", new byte[64]), DIFFERS, "");
+    expect(raw(ED25519, files.add("short-text", "a".repeat(64))), apk, DIFFERS, "");
     expect(structure, files.add("firmware", new byte[] {44, 0, 0, 0, 41}), DIFFERS, "");
     expect(raw(RSA, files.jar("other.apk", "classes.dex", "b")), apk, DIFFERS, "");
     expect(
@@ -431,6 +471,24 @@ class CopyComparisonTest {
   private void withoutAFile() throws Exception {
     Path file = files.add("any", "any file");
     for (SigningKey key : List.of(rsa, edwards)) {
+      ToBeSigned binding =
+          ToBeSigned.of(
+              KeySignatures.NAME + "bind",
+              "document",
+              key.type().inPlaceOf(RSA),
+              Arrays.prepend(new byte[63], (byte) 0x99));
+      expect(binding, file, UNKNOWN, "");
+      expect(
+          ToBeSigned.of(binding.name(), "document", binding.algorithm(), "text".getBytes(UTF_8)),
+          file,
+          DIFFERS,
+          "");
+      expect(
+          binding,
+          new FileSubject("packets", 1, "00".repeat(32), "openpgp-key", Map.of()),
+          file,
+          UNKNOWN,
+          "");
       expect(
           new KeyCertification(key, key.type().inPlaceOf(RSA), "Releases").toBeSigned(),
           file,
