@@ -61,6 +61,7 @@ nav:
           - sign/how-to-sign.md
           - sign/signing.md
           - sign/signature-formats.md
+          - sign/openpgp.md
           - sign/existing-tools.md
           - sign/ca.md
           - sign/acme.md
