@@ -2,6 +2,7 @@ package io.countersign.admin.internal.inbox;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.Listener;
+import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.request.GrantUses;
@@ -134,7 +135,10 @@ public record InboxListing(
   private static Headline headline(Approver person, Approver.VerifiedRequest asked)
       throws InterruptedException {
     SigningRequest request = asked.signed().request();
-    if (!asked.shown().content() || RequestKind.of(request) == RequestKind.DOCUMENT) {
+    boolean file =
+        RequestKind.of(request) == RequestKind.DOCUMENT
+            && !request.name().startsWith(KeySignature.NAME);
+    if (!asked.shown().content() || file) {
       return Headline.of(request);
     }
     try {

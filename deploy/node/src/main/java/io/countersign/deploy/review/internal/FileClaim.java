@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.subject.NamedFile;
@@ -33,6 +34,7 @@ public record FileClaim(SigningRequest request, Optional<CopyComparison> match) 
   /** Returns the file, unless the request's own name, size and digest say all of it. */
   public Optional<NamedFile> file() {
     return NamedFile.of(request)
+        .filter(file -> KeySignature.behind(request).isEmpty())
         .filter(file -> request.subject() != null || !file.name().equals(request.name()));
   }
 

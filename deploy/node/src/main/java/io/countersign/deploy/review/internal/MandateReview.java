@@ -59,6 +59,7 @@ public final class MandateReview {
     List<String> body = new ArrayList<>();
     List<String> warnings = new ArrayList<>();
     Set<String> kinds = new TreeSet<>();
+    List<String> names = new ArrayList<>();
     boolean cut = false;
     int unseen = 0;
     for (int slot = 0; slot < entries.size(); slot++) {
@@ -74,6 +75,12 @@ public final class MandateReview {
         cut |= content.filter(Review::cut).isPresent();
       }
       kinds.add(content.flatMap(Review::headline).orElseGet(() -> Headline.of(entry)).kind());
+      names.add(
+          content
+              .flatMap(Review::headline)
+              .filter(one -> one.kind().equals(KeySignatureReview.KIND))
+              .map(Headline::sentence)
+              .orElseGet(() -> Headline.name(NamedFile.nameOf(entry))));
       String which = "entry " + (slot + 1);
       warnings.addAll(SafeText.warnings("the name of " + which, NamedFile.nameOf(entry)));
       claim
@@ -103,8 +110,6 @@ public final class MandateReview {
     String title =
         "a batch of %d %s".formatted(entries.size(), entries.size() == 1 ? "document" : "documents")
             + (confirmed.isEmpty() ? "" : "; your copies match " + confirmed.size());
-    List<String> names =
-        mandate.entries().stream().map(NamedFile::nameOf).map(Headline::name).toList();
     return new Review(
         Batch.PURPOSE,
         title,

@@ -80,14 +80,18 @@ public record Review(
       case UNWRAP -> UnwrapReview.of(ring, request, content, page);
       case ADMIN -> AdminReview.of(ring, request, bytes, page);
       case DOCUMENT, TYPED, LICENCE, MANDATE, NONE ->
-          ofBytes(
-              ring,
-              request,
-              ring.key(request.key())
-                  .flatMap(key -> KeyCertification.behind(SigningKey.of(ring, key), request))
-                  .map(Octets::toByteArray)
-                  .orElse(bytes),
-              page);
+          KeySignatureReview.of(ring, request, content, page)
+              .orElseGet(
+                  () ->
+                      ofBytes(
+                          ring,
+                          request,
+                          ring.key(request.key())
+                              .flatMap(
+                                  key -> KeyCertification.behind(SigningKey.of(ring, key), request))
+                              .map(Octets::toByteArray)
+                              .orElse(bytes),
+                          page));
     };
   }
 

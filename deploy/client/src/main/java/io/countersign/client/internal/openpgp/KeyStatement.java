@@ -1,0 +1,212 @@
+package io.countersign.client.internal.openpgp;
+
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.PublicKey;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.bouncycastle.bcpg.SignatureSubpacket;
+import org.bouncycastle.bcpg.SignatureSubpacketInputStream;
+import org.bouncycastle.bcpg.SignatureSubpacketTags;
+import org.bouncycastle.bcpg.sig.NotationData;
+import org.bouncycastle.openpgp.PGPSignature;
+
+/**
+ * The meaning of a version 4 signature over a key, read from the bytes that it hashes (RFC 9580,
+ * section 5.2.4).
+ *
+ * @param target the key that it is about: a subkey, or else the primary key
+ * @param userId untrusted text; empty unless the act is about one
+ * @param expires of the target
+ * @param uses absent if the signature does not limit them
+ * @param reason of a revocation; it ends with untrusted text
+ * @param unusual the numbers of the subpackets that have a further effect, or an unknown one
+ */
+public record KeyStatement(
+    Act act,
+    Key primary,
+    Key target,
+    String userId,
+    Instant time,
+    Optional<Instant> expires,
+    Optional<List<String>> uses,
+    String reason,
+    List<Integer> unusual) {
+  /** The signature types, by their effect. */
+  public enum Act {
+    CERTIFY,
+    DESCRIBE,
+    BIND,
+    ACCEPT_PRIMARY,
+    REVOKE,
+    REVOKE_SUBKEY,
+    REVOKE_USER_ID
+  }
+
+  /** A key packet as it is hashed. */
+  public record Key(Octets hashed, Instant created) {
+    public String fingerprint() {
+      return OpenPgpKey.text(OpenPgpKey.fingerprintOf(hashed.toByteArray()));
+    }
+
+    public boolean is(PublicKey material) {
+      return Octets.of(new OpenPgpKey(material, created).hashed()).equals(hashed);
+    }
+  }
+
+  /**
+   * The fields of this record, and issuers, preferences, features and the mark of a first user ID.
+   */
+  private static final Set<Integer> USUAL =
+      Set.of(2, 9, 27, 29, 16, 33, 11, 21, 22, 23, 34, 39, 30, 25, 32);
+
+  /** By the bits of the key flags. */
+  private static final List<String> USES =
+      List.of("certify", "sign", "encrypt messages", "encrypt storage", "be split", "authenticate");
+
+  private static final int VERSION = 4;
+  private static final int TRAILER_EDGE_BYTES = 6;
+  private static final byte USER_ID_PREFIX = (byte) 0xb4;
+
+  /** Returns nothing unless every byte is accounted for, and has only one reading. */
+  public static Optional<KeyStatement> of(byte[] hashed) {
+    try {
+      return act(Trailer.typeEnding(hashed).orElse(0)).isEmpty()
+          ? Optional.empty()
+          : Optional.of(read(hashed));
+    } catch (IOException | RuntimeException malformed) {
+      // Bouncy Castle and the buffer report bad lengths in several unchecked types.
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<Act> act(int type) {
+    return Optional.ofNullable(
+        switch (type) {
+          case PGPSignature.DEFAULT_CERTIFICATION,
+              PGPSignature.NO_CERTIFICATION,
+              PGPSignature.CASUAL_CERTIFICATION,
+              PGPSignature.POSITIVE_CERTIFICATION ->
+              Act.CERTIFY;
+          case PGPSignature.DIRECT_KEY -> Act.DESCRIBE;
+          case PGPSignature.SUBKEY_BINDING -> Act.BIND;
+          case PGPSignature.PRIMARYKEY_BINDING -> Act.ACCEPT_PRIMARY;
+          case PGPSignature.KEY_REVOCATION -> Act.REVOKE;
+          case PGPSignature.SUBKEY_REVOCATION -> Act.REVOKE_SUBKEY;
+          case PGPSignature.CERTIFICATION_REVOCATION -> Act.REVOKE_USER_ID;
+          default -> null;
+        });
+  }
+
+  private static KeyStatement read(byte[] hashed) throws IOException {
+    Act act = act(Trailer.typeEnding(hashed).orElseThrow()).orElseThrow();
+    ByteBuffer in = ByteBuffer.wrap(hashed);
+    Key primary = key(in);
+    Key target =
+        Set.of(Act.BIND, Act.ACCEPT_PRIMARY, Act.REVOKE_SUBKEY).contains(act) ? key(in) : primary;
+    String userId = "";
+    if (act == Act.CERTIFY || act == Act.REVOKE_USER_ID) {
+      require(in.get() == USER_ID_PREFIX);
+      userId = new String(take(in, in.getInt()), StandardCharsets.UTF_8);
+    }
+    Map<Integer, byte[]> fields = subpackets(in);
+    return new KeyStatement(
+        act,
+        primary,
+        target,
+        userId,
+        Instant.ofEpochSecond(
+            seconds(fields.getOrDefault(SignatureSubpacketTags.CREATION_TIME, new byte[0]))),
+        Optional.ofNullable(fields.get(SignatureSubpacketTags.KEY_EXPIRE_TIME))
+            .map(KeyStatement::seconds)
+            .filter(life -> life > 0)
+            .map(target.created()::plusSeconds),
+        Optional.ofNullable(fields.get(SignatureSubpacketTags.KEY_FLAGS)).map(KeyStatement::usesOf),
+        reasonOf(fields.getOrDefault(SignatureSubpacketTags.REVOCATION_REASON, new byte[1])),
+        fields.keySet().stream().filter(type -> !USUAL.contains(type)).sorted().toList());
+  }
+
+  private static Key key(ByteBuffer in) {
+    int start = in.position();
+    require(in.get() == OpenPgpKey.HASH_PREFIX);
+    ByteBuffer body = ByteBuffer.wrap(take(in, Short.toUnsignedInt(in.getShort())));
+    require(body.get() == VERSION);
+    int length = in.position() - start;
+    return new Key(
+        Octets.of(take(in.position(start), length)),
+        Instant.ofEpochSecond(Integer.toUnsignedLong(body.getInt())));
+  }
+
+  /** Programs differ on which of two equal subpackets counts, so a repeated one is refused. */
+  private static Map<Integer, byte[]> subpackets(ByteBuffer in) throws IOException {
+    require(in.getInt(in.limit() - Integer.BYTES) == in.remaining() - TRAILER_EDGE_BYTES);
+    in.position(in.position() + TRAILER_EDGE_BYTES - Short.BYTES);
+    byte[] area = take(in, Short.toUnsignedInt(in.getShort()));
+    require(in.remaining() == TRAILER_EDGE_BYTES);
+    Map<Integer, byte[]> fields = new HashMap<>();
+    try (SignatureSubpacketInputStream packets =
+        new SignatureSubpacketInputStream(new ByteArrayInputStream(area), area.length)) {
+      for (SignatureSubpacket one = packets.readPacket(); one != null; one = packets.readPacket()) {
+        // sq salts each signature with this notation.
+        boolean salt =
+            one instanceof NotationData note
+                && !note.isCritical()
+                && note.getNotationName().equals("salt@notations.sequoia-pgp.org");
+        require(
+            salt
+                || fields.put(one.getType(), one.getData()) == null
+                || !USUAL.contains(one.getType()));
+      }
+    }
+    return fields;
+  }
+
+  private static List<String> usesOf(byte[] flags) {
+    return BitSet.valueOf(flags).stream()
+        .mapToObj(bit -> bit < USES.size() ? USES.get(bit) : "flag " + bit)
+        .toList();
+  }
+
+  private static String reasonOf(byte[] data) {
+    String words =
+        switch (data[0]) {
+          case 1 -> "superseded";
+          case 2 -> "compromised, so its earlier signatures become invalid too";
+          case 3 -> "retired";
+          case 32 -> "the user ID is no longer valid";
+          default -> "none, which counts as compromised";
+        };
+    return data.length == 1
+        ? words
+        : words
+            + "; comment: "
+            + new String(Arrays.copyOfRange(data, 1, data.length), StandardCharsets.UTF_8);
+  }
+
+  private static long seconds(byte[] data) {
+    require(data.length == Integer.BYTES);
+    return Integer.toUnsignedLong(ByteBuffer.wrap(data).getInt());
+  }
+
+  private static byte[] take(ByteBuffer in, int length) {
+    require(length >= 0 && length <= in.remaining());
+    byte[] bytes = new byte[length];
+    in.get(bytes);
+    return bytes;
+  }
+
+  private static void require(boolean holds) {
+    if (!holds) {
+      throw new IllegalArgumentException("malformed key signature");
+    }
+  }
+}

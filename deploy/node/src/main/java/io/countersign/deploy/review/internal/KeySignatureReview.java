@@ -1,0 +1,139 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.client.internal.openpgp.KeyCertification;
+import io.countersign.client.internal.openpgp.KeySignature;
+import io.countersign.client.internal.openpgp.KeyStatement;
+import io.countersign.client.internal.openpgp.KeyStatement.Act;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.List;
+import java.util.Optional;
+
+/** Reviews an OpenPGP signature over a key by its signed packets, whatever the request calls it. */
+final class KeySignatureReview {
+  static final String KIND = "OpenPGP key";
+
+  private KeySignatureReview() {}
+
+  /**
+   * Returns nothing for other content, and for a key's first certification, which has its own
+   * sheet.
+   */
+  static Optional<Review> of(Ring ring, SigningRequest request, Octets content, Page page) {
+    // An Ed25519 key signs the hash of the packets, so its content is never the packets.
+    Optional<Octets> hashed =
+        KeyType.of(request.algorithm()).signsDigest()
+            ? Optional.of(content)
+            : KeySignature.behind(request);
+    Optional<KeyStatement> said = hashed.map(Octets::toByteArray).flatMap(KeyStatement::of);
+    if (said.isEmpty() && NamedFile.nameOf(request).startsWith(KeySignature.NAME)) {
+      page.warn("it is named as an OpenPGP key signature, but the signed bytes do not show one");
+    }
+    return said.filter(
+            one ->
+                !(KeyCertification.isNamedAsOne(request)
+                    && one.act() == Act.CERTIFY
+                    && one.expires().isEmpty()))
+        .map(one -> describe(ring, request.key(), one, page));
+  }
+
+  private static Review describe(Ring ring, String signer, KeyStatement said, Page page) {
+    page.headline(KIND, sentence(said));
+    page.field("primary key", described(ring, said.primary()));
+    if (!said.target().equals(said.primary())) {
+      page.field("subkey", described(ring, said.target()));
+    }
+    if (!said.userId().isEmpty()) {
+      page.field("user ID", said.userId());
+      SafeText.warnings("the user ID", said.userId()).forEach(page::warn);
+    }
+    switch (said.act()) {
+      case CERTIFY, DESCRIBE, BIND -> {
+        page.field("expires", said.expires().map(String::valueOf).orElse("never"));
+        page.field("may", uses(said));
+      }
+      case REVOKE, REVOKE_SUBKEY, REVOKE_USER_ID -> page.field("reason", said.reason());
+      case ACCEPT_PRIMARY ->
+          page.note(
+              "Compare the primary key's fingerprint with the one that your project publishes.");
+    }
+    page.field("dated", said.time());
+    warn(ring, signer, said, page);
+    return page.finish(
+        "signing-input", "an OpenPGP signature that " + effect(said.act()), List.of());
+  }
+
+  private static String effect(Act act) {
+    return switch (act) {
+      case CERTIFY -> "sets a key's user ID and expiry";
+      case DESCRIBE -> "sets a key's expiry and uses";
+      case BIND -> "binds a subkey and sets its expiry";
+      case ACCEPT_PRIMARY -> "accepts a primary key";
+      case REVOKE -> "revokes a key";
+      case REVOKE_SUBKEY -> "revokes a subkey";
+      case REVOKE_USER_ID -> "revokes a user ID";
+    };
+  }
+
+  private static String sentence(KeyStatement said) {
+    String key = "key " + said.primary().fingerprint();
+    String subkey = "subkey " + said.target().fingerprint();
+    String until = said.expires().map(end -> "until " + end).orElse("without expiry");
+    String expires = said.expires().map(end -> "expires at " + end).orElse("never expires");
+    return switch (said.act()) {
+      case CERTIFY ->
+          "state that %s has the user ID %s and %s"
+              .formatted(key, Headline.name(said.userId()), expires);
+      case DESCRIBE -> "state that %s %s".formatted(key, expires);
+      case BIND -> "let %s %s for %s %s".formatted(subkey, uses(said), key, until);
+      case ACCEPT_PRIMARY -> "agree that %s belongs to %s".formatted(subkey, key);
+      case REVOKE -> "revoke %s and all its subkeys for good".formatted(key);
+      case REVOKE_SUBKEY -> "revoke %s of %s for good".formatted(subkey, key);
+      case REVOKE_USER_ID ->
+          "revoke the user ID %s of %s".formatted(Headline.name(said.userId()), key);
+    };
+  }
+
+  private static String uses(KeyStatement said) {
+    return said.uses()
+        .map(all -> all.isEmpty() ? "do nothing" : String.join(" and ", all))
+        .orElse("do anything");
+  }
+
+  private static void warn(Ring ring, String signer, KeyStatement said, Page page) {
+    KeyStatement.Key own = said.act() == Act.ACCEPT_PRIMARY ? said.target() : said.primary();
+    if (!namesOf(ring, own).contains(signer)) {
+      page.warn("it certifies a key other than the one that signs");
+    }
+    if (said.act() == Act.BIND && namesOf(ring, said.target()).isEmpty()) {
+      page.warn("the subkey is not in this ring: whoever holds it can use it without any approval");
+    }
+    if (said.act() == Act.REVOKE) {
+      page.warn(
+          "whoever gets this signature can publish it and end the key: the requester, the coordinator, and any reader of the evidence");
+    }
+    if (!said.unusual().isEmpty()) {
+      page.warn(
+          "it has subpackets that are not shown, of the types %s: they may let another key revoke this one, grant trust, or end the signature early"
+              .formatted(said.unusual()));
+    }
+  }
+
+  private static String described(Ring ring, KeyStatement.Key key) {
+    List<String> names = namesOf(ring, key);
+    return "%s (%s)"
+        .formatted(
+            key.fingerprint(),
+            names.isEmpty() ? "not in this ring" : "key " + String.join(", ", names));
+  }
+
+  private static List<String> namesOf(Ring ring, KeyStatement.Key key) {
+    return ring.keys().stream()
+        .filter(own -> key.is(own.verificationKey()))
+        .map(Ring.KeySet::name)
+        .toList();
+  }
+}
