@@ -6,6 +6,7 @@ import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.client.internal.formats.SubjectCheck;
 import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.client.internal.openpgp.KeyCertification;
+import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.client.internal.rpm.RpmPackage;
 import io.countersign.client.internal.ssh.SshFiles;
 import io.countersign.protocol.evidence.FileSubject;
@@ -70,7 +71,7 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
       SigningRequest request, PublicKey key, Optional<Octets> content, Path copy)
       throws IOException {
     FileSubject subject = request.subject();
-    if (subject == null || subject.format().equals("openpgp-key")) {
+    if (subject == null || subject.format().equals(KeySignature.FORMAT)) {
       return withoutSubject(request, key, content, copy);
     }
     SubjectCheck check = SubjectCheck.of(request, key, content, copy);

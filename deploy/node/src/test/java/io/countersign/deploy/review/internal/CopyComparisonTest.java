@@ -23,6 +23,7 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.openpgp.KeyCertification;
+import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.client.internal.rpm.RpmPackage;
 import io.countersign.deploy.review.internal.CopyComparison.Verdict;
 import io.countersign.protocol.evidence.FileSubject;
@@ -485,7 +486,7 @@ class CopyComparisonTest {
           "");
       expect(
           binding,
-          new FileSubject("packets", 1, "00".repeat(32), "openpgp-key", Map.of()),
+          new FileSubject("packets", 1, "00".repeat(32), KeySignature.FORMAT, Map.of()),
           file,
           UNKNOWN,
           "");
