@@ -63,12 +63,17 @@ record RuleCharges(String agent, List<MachineRule> rules) {
     return found;
   }
 
-  private Optional<String> keySignatureMismatch(MachineRule rule, String key) {
-    if (rules.stream().anyMatch(one -> one.rebuilt() && one.allowsKey(key))) {
+  private Optional<String> keySignatureMismatch(MachineRule rule, SigningRequest request) {
+    if (rules.stream().anyMatch(one -> one.rebuilt() && one.allowsKey(request.key()))) {
       return Optional.of("a signature over an OpenPGP key, which no build can confirm");
     }
-    return rules.containsAll(TrialRules.EVERYTHING)
-            || rule.names().stream().anyMatch(pattern -> pattern.startsWith(KeySignatures.NAME))
+    List<String> naming =
+        rule.names().stream().filter(pattern -> pattern.startsWith(KeySignatures.NAME)).toList();
+    boolean named =
+        !naming.isEmpty()
+            && new MachineRule(List.of(), List.of(), List.of(), naming, 0)
+                .allowsName(request.name());
+    return named || rules.containsAll(TrialRules.EVERYTHING)
         ? Optional.empty()
         : Optional.of(
             "a signature over an OpenPGP key, unless its names list '" + KeySignatures.NAME + "*'");
@@ -79,7 +84,7 @@ record RuleCharges(String agent, List<MachineRule> rules) {
     for (int i = 0; i < rules.size(); i++) {
       String mismatch = rules.get(i).mismatch(request).orElse(null);
       if (mismatch == null && KeySignatures.isOne(request, content)) {
-        mismatch = keySignatureMismatch(rules.get(i), request.key()).orElse(null);
+        mismatch = keySignatureMismatch(rules.get(i), request).orElse(null);
       }
       if (mismatch == null) {
         return rules.get(i);

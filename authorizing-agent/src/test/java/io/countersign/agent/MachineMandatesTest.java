@@ -112,6 +112,14 @@ class MachineMandatesTest {
     approves(enclosing(first, 0x13));
     approves(enclosing("keyring.gpg", 0x00));
 
+    rules(
+        new MachineRule(
+            List.of(),
+            List.of(),
+            List.of(),
+            List.of("*", "OpenPGP key signature: set the expiry"),
+            0));
+    declines(enclosing(TestKeySignatures.NAME, 0x18), true, "a signature over an OpenPGP key");
     rules(rule("*", 0), rule("OpenPGP key signature: *", 1));
     approves(enclosing(TestKeySignatures.NAME, 0x18));
     declines(enclosing(TestKeySignatures.NAME, 0x19), false, "rule 2 allows 1 per hour");
