@@ -10,6 +10,8 @@ steps=(
   search
   rpm
   import
+  adopt
+  upkeep
   windows
   hooks
   rebuilders

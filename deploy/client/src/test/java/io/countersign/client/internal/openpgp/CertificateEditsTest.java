@@ -1,0 +1,89 @@
+package io.countersign.client.internal.openpgp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.client.internal.LocalSigner;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** All changes are made within one second, so each must be dated after the one before. */
+class CertificateEditsTest {
+  private static final SignatureAlgorithm RSA = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
+  private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
+  private static final Instant IN_TWO_YEARS = Instant.parse("2028-01-01T00:00:00Z");
+  private static final Expiry NEVER = new Expiry("never");
+
+  private OpenPgpCertificate key;
+
+  @BeforeEach
+  void certify() throws IOException {
+    KeyCertification first = new KeyCertification(LocalSigner.MAIN.key(), RSA, "First");
+    key =
+        OpenPgpCertificate.readAll(first.attach(LocalSigner.MAIN.sign(first.toBeSigned()))).get(0);
+  }
+
+  private CertificateEdits edits() {
+    return new CertificateEdits(key, RSA, NOW);
+  }
+
+  private void apply(List<CertificateEdits.Edit> all) throws IOException {
+    key =
+        edits()
+            .apply(all, all.stream().map(one -> LocalSigner.MAIN.sign(one.toBeSigned())).toList());
+  }
+
+  @Test
+  void anExpiryCoversEveryUserIdAndTheFirstStaysPrimary() throws IOException {
+    apply(edits().expire(key.primary(), new Expiry("2y")));
+    apply(edits().addUserId("Second"));
+    assertThat(key.primary().expires()).contains(IN_TWO_YEARS);
+    assertThat(key.userIds())
+        .allMatch(one -> one.certification().getHashedSubPackets().getKeyExpirationTime() > 0);
+    apply(edits().expire(key.primary(), NEVER));
+    assertThat(key.primary().expires()).isEmpty();
+    assertThat(key.userIds())
+        .extracting(OpenPgpCertificate.UserId::text)
+        .containsExactly("First", "Second");
+    assertThatThrownBy(() -> edits().addUserId("Second")).hasMessageContaining("already");
+  }
+
+  @Test
+  void aSubkeyKeepsItsBackSignatureUntilItIsRevoked() throws IOException {
+    LocalSigner subkey = new LocalSigner(2);
+    KeySignature back =
+        KeySignature.back(key.primary().packet().getPublicKeyPacket(), subkey.key(), RSA);
+    byte[] forged = back.packet(LocalSigner.MAIN.sign(back.toBeSigned("")), List.of());
+    assertThatThrownBy(() -> edits().bind(subkey.key(), NEVER, forged))
+        .hasMessageContaining("damaged");
+
+    apply(
+        edits()
+            .bind(
+                subkey.key(),
+                new Expiry("1w"),
+                back.packet(subkey.sign(back.toBeSigned("")), List.of())));
+    apply(edits().expire(key.keys().get(1), new Expiry("2028-01-01")));
+    assertThat(key.keys().get(1).signs()).isTrue();
+    assertThat(key.keys().get(1).expires()).contains(IN_TWO_YEARS);
+
+    apply(edits().revoke(key.keys().get(1), CertificateEdits.Cause.RETIRED));
+    assertThatThrownBy(() -> edits().expire(key.keys().get(1), NEVER))
+        .hasMessageContaining("is revoked");
+    apply(edits().revoke(key.keys().get(1), CertificateEdits.Cause.COMPROMISED));
+    assertThat(key.keys().get(1).lapse(NOW).orElseThrow()).contains("compromised");
+    assertThat(key.primary().lapse(NOW)).isEmpty();
+  }
+
+  @Test
+  void anExpiryIsUnambiguousAndInTheFuture() {
+    for (String text :
+        List.of("", "2", "6m", "0d", "99y", "2025-12-31", "01/02/2030", "2030-02-30")) {
+      assertThatThrownBy(() -> new Expiry(text).after(NOW)).as(text).hasMessageContaining("expiry");
+    }
+  }
+}
