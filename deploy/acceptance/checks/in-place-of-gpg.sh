@@ -82,17 +82,18 @@ must gpg --import stable.asc
 # The clean-up stops each process that names this directory.
 ln -s "$web/mock-issuer.js" "$work"
 node "$work/mock-issuer.js" >issuer.url 2>issuer.log &
+disown
 eventually test -s issuer.url
-finished member add-requester pipeline --key release --oidc-issuer "$(cat issuer.url)" --oidc-claim ref_protected=true --yes
+finished member add-requester pipeline --key main,release --oidc-issuer "$(cat issuer.url)" --oidc-claim ref_protected=true --yes
 share_connection
 curl -sSf -H 'Authorization: Bearer mock' "$(cat issuer.url)/token?audience=countersign:$(fingerprint amber)" | jq -r .value >token
 git config --unset user.signingKey
-# job_tags NAME WAIT
+# job_tags NAME OPTIONS
 job_tags() {
-  COUNTERSIGN_GPG_OPTS="--key release --wait $2 --connection $work/people/ring.connection --oidc-token-file token" \
+  COUNTERSIGN_GPG_OPTS="$2 --connection $work/people/ring.connection --oidc-token-file token" \
     COUNTERSIGN_HOME=$work/runner COUNTERSIGN_GPG_LOG=$1.log git tag -s "$1" -m "The notes of $1"
 }
-job_tags v2.0 "$limit" &
+job_tags v2.0 "--key release --wait $limit" &
 job=$!
 soon 0 'git tag v2.0' at pia inbox
 says 0 'The notes of v2.0' at pia approve "$(awk '$2 == "open" { print $1 }' said)" --yes
@@ -101,7 +102,11 @@ approve_open
 wait "$job" || fail "git tag: $(excerpt v2.0.log)"
 says 0 'Good signature from "Stable' git verify-tag v2.0
 
-says 128 '' job_tags v3.0 2
+git config user.signingKey nightly@example.org
+says 128 '' job_tags other ''
+has other.log 'no key matches.* main '
+git config user.signingKey release
+says 128 '' job_tags v3.0 '--wait 2'
 has v3.0.log 'the wait has ended' cancelled pia
 none 'an unsigned tag' git tag --list v3.0
 must at pia inbox

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
 final class GitObjects {
   private static final int HEAD_BYTES = 4096;
   private static final Pattern TAG =
-      Pattern.compile("object (\\p{XDigit}{40,64})\ntype \\w+\ntag (.{1,50})");
+      Pattern.compile("object (\\p{XDigit}{40,64})\ntype \\w+\ntag (.{1,40})(.?)");
   private static final Pattern COMMIT =
-      Pattern.compile("tree \\p{XDigit}{40,64}\n(?s:.*?)\n\n(.{0,80})");
+      Pattern.compile("tree \\p{XDigit}{40,64}\n(?s:.*?)\n\n(.{0,80})(.?)");
 
   private GitObjects() {}
 
@@ -27,12 +27,17 @@ final class GitObjects {
     }
   }
 
+  /** Returns a group, with dots if the next one shows that its line goes on. */
+  private static String marked(Matcher found, int group) {
+    return found.group(group) + (found.group(group + 1).isEmpty() ? "" : "...");
+  }
+
   private static Optional<String> title(String head) {
     Matcher tag = TAG.matcher(head);
     if (tag.lookingAt()) {
-      return Optional.of("git tag " + tag.group(2) + " of " + tag.group(1));
+      return Optional.of("git tag " + marked(tag, 2) + " of " + tag.group(1));
     }
     Matcher commit = COMMIT.matcher(head);
-    return commit.lookingAt() ? Optional.of("git commit " + commit.group(1)) : Optional.empty();
+    return commit.lookingAt() ? Optional.of("git commit " + marked(commit, 1)) : Optional.empty();
   }
 }

@@ -2,6 +2,7 @@ package io.countersign.admin.internal.gpg;
 
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.client.FileFormat;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.util.List;
@@ -81,6 +82,11 @@ public record GpgCall(
             : input.defaultOutput(name -> name + (binary ? ".sig" : ".asc")),
         given.has("yes"),
         status.map(Integer::valueOf));
+  }
+
+  /** Returns the signer, if that can be the name of a ring's key. */
+  public Optional<String> keyName() {
+    return signer.filter(one -> Name.isValid(one) && !GpgKey.isKeyId(one));
   }
 
   boolean isClear() {

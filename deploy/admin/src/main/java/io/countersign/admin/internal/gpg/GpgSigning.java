@@ -16,6 +16,7 @@ import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import io.countersign.protocol.internal.text.Printable;
 import java.io.IOException;
 import java.time.Duration;
@@ -118,7 +119,10 @@ public final class GpgSigning {
     }
     List<GpgKey> keys = new ArrayList<>();
     for (Ring.KeySet key : session.ring().keys()) {
-      if (!key.deleted() && key.record().purposes().contains(Purposes.DOCUMENT)) {
+      if (!key.deleted()
+          && key.record().purposes().contains(Purposes.DOCUMENT)
+          && RequesterRights.hasKey(
+              session.ring().policy(), session.access().requester(), key.name())) {
         try {
           keys.add(describe(key.name()));
         } catch (FormatException e) {

@@ -26,6 +26,8 @@ class GpgCallTest {
   void readsOptionsAsGpgDoes() throws IOException {
     GpgCall git = call("--status-fd=2 -bsau release");
     assertThat(git.signer()).contains("release");
+    assertThat(git.keyName()).contains("release");
+    assertThat(call("-bu 0xabcd1234").keyName()).isEmpty();
     assertThat(git.status()).contains(2);
     assertThat(git.output()).isEqualTo("-");
     assertThat(git.format().options()).isEmpty();
@@ -102,6 +104,9 @@ class GpgCallTest {
     assertThat(
             GitObjects.name(Files.writeString(file, "tree " + A + "\nauthor a\n\nFix it\n\nWhy\n")))
         .contains("git commit Fix it");
+    assertThat(
+            GitObjects.name(Files.writeString(file, "tree " + A + "\nauthor a\n\n" + B.repeat(3))))
+        .contains("git commit " + B + B + "...");
     assertThat(GitObjects.name(Files.writeString(file, "tree of life\n"))).isEmpty();
   }
 }

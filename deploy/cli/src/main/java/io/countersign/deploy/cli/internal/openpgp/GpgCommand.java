@@ -54,8 +54,7 @@ final class GpgCommand implements Callable<Integer> {
   @Option(
       names = "--key",
       paramLabel = "NAME",
-      description =
-          "The key, whichever user ID the tool names (default: the tool's choice; for a CI job, main).")
+      description = "The key, whichever user ID the tool names (default: the tool's choice).")
   private Optional<String> key = Optional.empty();
 
   @Parameters(
@@ -105,14 +104,12 @@ final class GpgCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.LOCAL, call.output() + " exists: remove it, or give --yes");
     }
     SigningOptions signing = request.signing();
-    Optional<String> fixed =
-        oidc.isGiven() ? Optional.of(key.orElse(SigningSession.MAIN_KEY)) : key;
     try (SigningSession session =
         oidc.isGiven()
-            ? oidc.open(fixed.orElseThrow(), signing)
+            ? oidc.open(key.or(call::keyName).orElse(SigningSession.MAIN_KEY), signing)
             : Session.current(options.existing(), Console::say)) {
       Reply reply =
-          new GpgSigning(session, call, status).run(fixed, signing, request.waitTime(), target);
+          new GpgSigning(session, call, status).run(key, signing, request.waitTime(), target);
       if (options.json()) {
         return Outcomes.report(reply, "signature", target, /* json= */ true);
       }
