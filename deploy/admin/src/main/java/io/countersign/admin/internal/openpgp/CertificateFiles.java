@@ -7,10 +7,12 @@ import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.client.internal.openpgp.OthersSignatures;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Optional;
 
 /** The input and the output of a command that changes an OpenPGP key. */
@@ -63,11 +65,19 @@ final class CertificateFiles {
     return Octets.of(KeyCertificates.armored(Octets.of(certificate.encoded())));
   }
 
-  /** Writes the result first, because the ring may refuse to store it. */
+  /**
+   * Writes the result first, because the ring may refuse to store it.
+   *
+   * @param input the file that the change started from
+   */
   static void publish(
-      SigningSession session, String key, OpenPgpCertificate result, OutputFile target)
+      SigningSession session,
+      String key,
+      OpenPgpCertificate result,
+      byte[] input,
+      OutputFile target)
       throws IOException, InterruptedException {
-    target.write(armored(result));
+    target.write(Octets.of(KeyCertificates.armored(OthersSignatures.addedTo(result, input))));
     try {
       new KeyCertificates(session.access())
           .put(key, Octets.of(result.encoded()), /* replace= */ false);
@@ -75,11 +85,21 @@ final class CertificateFiles {
       session
           .listener()
           .progress(
-              "warning: the ring has not stored the result (%s): run 'countersign key openpgp set %s %s'"
+              "warning: the ring has not stored the result (%s): run 'countersign key openpgp set %s %s', with --replace if it has another certificate"
                   .formatted(e.getMessage(), key, target));
     }
     session
         .listener()
         .progress("publish " + target + ": users see the change only once they have that file");
+  }
+
+  static String validity(OpenPgpCertificate.Key key, Instant now) {
+    return "%s %s %s"
+        .formatted(
+            key.isPrimary() ? "key" : "subkey",
+            key.fingerprint(),
+            key.lapse(now)
+                .or(() -> key.expires().map(end -> "expires at " + end))
+                .orElse("does not expire"));
   }
 }

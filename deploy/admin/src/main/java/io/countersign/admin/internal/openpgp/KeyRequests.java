@@ -87,8 +87,7 @@ public record KeyRequests(SigningSession session, SigningOptions options, Durati
         .toList()
         .equals(wanted.stream().map(ToBeSigned::digest).toList())) {
       throw new AdminException(
-          Reason.INTEGRITY,
-          "the OpenPGP key was changed while this request waited: delete the .pending file to ask again");
+          Reason.INTEGRITY, "the .pending file is for another request: delete it to ask again");
     }
   }
 

@@ -30,10 +30,14 @@ public final class KeyUpkeep {
 
   private static final String BACK = "back-signature";
 
+  /** The certificate that a request was made from. The ring's may change while it waits. */
+  private static final String START = "certificate";
+
   private final KeyRequests requests;
   private final SigningSession session;
   private final OpenPgpCertificate certificate;
   private final OpenPgpCertificate given;
+  private final byte[] input;
   private final String primary;
   private final SignatureAlgorithm algorithm;
   private final OutputFile target;
@@ -58,10 +62,11 @@ public final class KeyUpkeep {
     this.session = requests.session();
     this.target = target;
     this.pending = CertificateFiles.pending(target);
+    this.input = CertificateFiles.read(published);
     Ring ring = session.ring();
 
     List<OpenPgpCertificate> own =
-        OpenPgpCertificate.readAll(CertificateFiles.read(published)).stream()
+        OpenPgpCertificate.readAll(input).stream()
             .filter(one -> holder(ring, one).isPresent())
             .toList();
     if (own.size() != 1) {
@@ -138,13 +143,12 @@ public final class KeyUpkeep {
     PendingFile.read(pending)
         .map(file -> file.items().get(0).state().get(BACK))
         .ifPresent(back::add);
+    var unused = CertificateFiles.stored(session, name, given); // Warns before anybody is asked.
     if (back.isEmpty()) {
       edits(Instant.now()).requireBindable(subkey, expiry);
-      session
-          .listener()
-          .progress(
-              "this takes two requests: first %s consents, and then %s binds it"
-                  .formatted(name, primary));
+      say(
+          "this takes two requests: first %s consents, and then %s binds it"
+              .formatted(name, primary));
       Reply first =
           requests.backSignature(
               name,
@@ -159,7 +163,14 @@ public final class KeyUpkeep {
         "bind " + name + " " + expiry.text(),
         Map.of(BACK, back.get(0)),
         edits -> edits.bind(subkey, expiry, Octets.ofHex(back.get(0)).toByteArray()),
-        this::publish);
+        changed -> {
+          publish(changed);
+          if (CertificateFiles.stored(session, name, given).isEmpty()) {
+            say(
+                "to record %s as this key's subkey, run 'countersign key openpgp set %<s %s --replace'"
+                    .formatted(name, target));
+          }
+        });
   }
 
   private OpenPgpCertificate.Key part(Optional<String> subkey) {
@@ -201,28 +212,47 @@ public final class KeyUpkeep {
         time -> {
           Map<String, String> state = new HashMap<>(kept);
           state.put(Prepared.TIME, time.toString());
-          return change.of(edits(time)).stream()
-              .map(edit -> new Prepared(edit.toBeSigned(), state))
-              .toList();
+          state.put(START, Octets.of(certificate.encoded()).hex());
+          List<Prepared> items = new ArrayList<>();
+          for (Edit edit : change.of(edits(time))) {
+            items.add(new Prepared(edit.toBeSigned(), items.isEmpty() ? state : Map.of()));
+          }
+          return items;
         },
         (items, values) -> {
-          CertificateEdits then = edits(items.get(0).time());
+          Octets start = Octets.ofHex(items.get(0).state(START));
+          CertificateEdits then =
+              new CertificateEdits(
+                  OpenPgpCertificate.readAll(start.toByteArray()).get(0),
+                  algorithm,
+                  items.get(0).time());
           List<Edit> made = change.of(then);
           KeyRequests.requireSame(items, made.stream().map(Edit::toBeSigned).toList());
-          sink.accept(then.apply(made, values));
+          if (!start.equals(Octets.of(certificate.encoded()))) {
+            say(
+                "warning: the key was changed while this request waited, and the later request prevails: check the result");
+          }
+          sink.accept(certificate.merge(then.apply(made, values)));
         });
   }
 
   private void publish(OpenPgpCertificate changed) throws IOException, InterruptedException {
-    CertificateFiles.publish(session, primary, changed, target);
+    CertificateFiles.publish(session, primary, changed, input, target);
+    // Extending the primary key extends no subkey, and no subkey outlasts it.
+    Instant now = Instant.now();
+    for (OpenPgpCertificate.Key key : changed.keys()) {
+      say(CertificateFiles.validity(key, now));
+    }
+  }
+
+  private void say(String text) {
+    session.listener().progress(text);
   }
 
   private void keepRevoked(OpenPgpCertificate revoked) throws IOException, InterruptedException {
     target.writePrivately(CertificateFiles.armored(revoked));
-    session
-        .listener()
-        .progress(
-            "keep %s private. To revoke the key, publish that file and run 'countersign key openpgp set %s %s'"
-                .formatted(target, primary, target));
+    say(
+        "keep %s private. To revoke the key, publish that file and run 'countersign key openpgp set %s %s'"
+            .formatted(target, primary, target));
   }
 }

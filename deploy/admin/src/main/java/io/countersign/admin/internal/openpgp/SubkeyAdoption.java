@@ -20,6 +20,7 @@ public final class SubkeyAdoption {
   private final KeyRequests requests;
 
   private final String key;
+  private final byte[] input;
   private final Adoption given;
 
   /** The ring's certificate of the key, if it has the same primary key. */
@@ -31,7 +32,8 @@ public final class SubkeyAdoption {
     KeyCertificates certificates = new KeyCertificates(requests.session().access());
     this.key = requests.session().signingKey(key).name();
 
-    this.given = Adoption.of(CertificateFiles.read(exported), certificates.identity(this.key));
+    this.input = CertificateFiles.read(exported);
+    this.given = Adoption.of(input, certificates.identity(this.key));
     this.stored = CertificateFiles.stored(requests.session(), this.key, given.certificate());
   }
 
@@ -82,7 +84,7 @@ public final class SubkeyAdoption {
 
   private void publish(OpenPgpCertificate result, OutputFile target)
       throws IOException, InterruptedException {
-    CertificateFiles.publish(requests.session(), key, result, target);
+    CertificateFiles.publish(requests.session(), key, result, input, target);
     OpenPgpCertificate.Key subkey = result.find(fingerprint()).orElseThrow();
     Instant now = Instant.now();
     Instant bound = subkey.binding().orElseThrow().getCreationTime().toInstant();
@@ -91,14 +93,7 @@ public final class SubkeyAdoption {
           "warning: the binding is dated %s, by the clock of gpg's machine: verifiers may reject earlier signatures"
               .formatted(bound));
     }
-    say(
-        "subkey %s %s"
-            .formatted(
-                fingerprint(),
-                subkey
-                    .lapse(now)
-                    .or(() -> subkey.expires().map(end -> "expires at " + end))
-                    .orElse("does not expire")));
+    say(CertificateFiles.validity(subkey, now));
     say("do not publish gpg's own export, which lacks the back-signature");
   }
 
