@@ -125,6 +125,10 @@ public final class KeyUpkeep {
   public Reply revoke(Optional<String> subkey, CertificateEdits.Cause cause)
       throws IOException, InterruptedException {
     OpenPgpCertificate.Key key = part(subkey);
+    if (key.isPrimary() && cause != CertificateEdits.Cause.COMPROMISED) {
+      say(
+          "warning: sq ignores this revocation once the key is extended. For one to keep in reserve, leave out --reason");
+    }
     return run(
         "revoke " + key.fingerprint() + " " + cause,
         Map.of(),

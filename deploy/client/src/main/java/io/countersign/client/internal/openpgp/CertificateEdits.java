@@ -143,8 +143,20 @@ public record CertificateEdits(
             .map(UserId::certification)
             .or(this::direct)
             .orElseThrow(CertificateEdits::noSelfSignature);
-    return List.of(
-        overUserId("add a user ID", raw, after(model), renewed(model, key, key.expires())));
+    List<Edit> all = new ArrayList<>();
+    all.add(overUserId("add a user ID", raw, after(model), renewed(model, key, key.expires())));
+    // Unless one is marked as primary, verifiers name the key by its newest user ID.
+    if (!certificate.userIds().isEmpty() && !model.getHashedSubPackets().isPrimaryUserID()) {
+      List<SignatureSubpacket> fields = renewed(model, key, key.expires());
+      fields.add(new PrimaryUserID(false, true));
+      all.add(
+          overUserId(
+              "keep the primary user ID",
+              certificate.userIds().get(0).raw(),
+              after(model),
+              fields));
+    }
+    return all;
   }
 
   /** Checks what {@link #bind} would refuse, before the subkey's approvers are asked. */

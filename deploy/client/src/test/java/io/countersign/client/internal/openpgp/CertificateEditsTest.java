@@ -8,6 +8,10 @@ import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
+import org.bouncycastle.bcpg.UserIDPacket;
+import org.bouncycastle.openpgp.PGPSignature;
+import org.bouncycastle.openpgp.bc.BcPGPPublicKeyRing;
+import org.bouncycastle.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -85,5 +89,40 @@ class CertificateEditsTest {
         List.of("", "2", "6m", "0d", "99y", "2025-12-31", "01/02/2030", "2030-02-30")) {
       assertThatThrownBy(() -> new Expiry(text).after(NOW)).as(text).hasMessageContaining("expiry");
     }
+  }
+
+  @Test
+  void aNewUserIdDoesNotRenameTheKey() throws IOException {
+    apply(edits().addUserId("Second"));
+    assertThat(key.userIds().get(0).text()).isEqualTo("First");
+    assertThat(edits().addUserId("Third")).hasSize(1);
+  }
+
+  @Test
+  void certificationsByOthersStayWithTheirKeyAndUserId() throws IOException {
+    LocalSigner friend = new LocalSigner(2);
+    OpenPgpKey theirs = OpenPgpKey.of(friend.key());
+    byte[] over =
+        KeyCertification.over(
+            OpenPgpKey.of(LocalSigner.MAIN.key()).hashed(),
+            key.userIds().get(0).raw().toByteArray());
+    KeySignature vouching =
+        new KeySignature(
+            PGPSignature.DEFAULT_CERTIFICATION, theirs.packet(), RSA, NOW, over, List.of());
+    byte[] packet = vouching.packet(friend.sign(vouching.toBeSigned("")), List.of());
+    byte[] file = Arrays.concatenate(key.encoded(), packet, packet);
+    byte[] namesake =
+        Arrays.concatenate(
+            theirs.packet().getEncoded(), new UserIDPacket("First").getEncoded(), packet);
+    apply(edits().addUserId("Second"));
+
+    assertThat(
+            new BcPGPPublicKeyRing(OthersSignatures.addedTo(key, file).toByteArray())
+                .getPublicKey()
+                .getSignaturesForID("First"))
+        .toIterable()
+        .filteredOn(one -> one.getKeyID() != key.primary().packet().getKeyID())
+        .hasSize(1);
+    assertThat(OthersSignatures.addedTo(key, namesake).toByteArray()).isEqualTo(key.encoded());
   }
 }
