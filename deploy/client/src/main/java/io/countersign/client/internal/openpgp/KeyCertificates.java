@@ -56,7 +56,7 @@ public record KeyCertificates(RingAccess access) {
     }
     if (certificate.isEmpty()) {
       throw new FormatException(
-          "key %s was imported, and the ring lacks its OpenPGP certificate: give the published key to 'countersign key openpgp set %<s CERT'. If there never was one, make it with 'countersign key public %<s --as openpgp'"
+          "key %s was imported, and the ring lacks its OpenPGP certificate: give the published key to 'countersign key openpgp set %<s CERT'. If there never was one, make it with 'countersign key public %<s --as openpgp --user-id NAME'"
               .formatted(key.name()));
     }
     return new SigningKey(
