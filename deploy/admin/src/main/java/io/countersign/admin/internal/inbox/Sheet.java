@@ -8,6 +8,7 @@ import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.deploy.review.internal.FileClaim;
 import io.countersign.deploy.review.internal.Headline;
 import io.countersign.deploy.review.internal.KeyNames;
+import io.countersign.deploy.review.internal.KeySignatureReview;
 import io.countersign.deploy.review.internal.Members;
 import io.countersign.deploy.review.internal.RequestLinks;
 import io.countersign.deploy.review.internal.Review;
@@ -217,6 +218,9 @@ public record Sheet(
       warnings.addAll(SafeText.warnings("the file's name", file));
     }
     review.ifPresent(content -> warnings.addAll(content.warnings()));
+    if (review.filter(content -> !content.kind().equals("unseen")).isEmpty()) {
+      warnings.addAll(KeySignatureReview.unshown(request()));
+    }
     return warnings;
   }
 

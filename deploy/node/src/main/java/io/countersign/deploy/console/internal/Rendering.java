@@ -9,6 +9,7 @@ import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.deploy.review.internal.Headline;
 import io.countersign.deploy.review.internal.History;
+import io.countersign.deploy.review.internal.KeySignatureReview;
 import io.countersign.deploy.review.internal.OwnRecord;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
@@ -86,7 +87,10 @@ record Rendering(VerifiedRecords records, int maxBytes) {
     Review alone =
         content
             .map(bytes -> review(ring, signed, bytes, posted))
-            .orElseGet(() -> Review.unseen("not seen"));
+            .orElseGet(
+                () ->
+                    Review.unseen("not seen")
+                        .warning(KeySignatureReview.unshown(signed.request())));
     Optional<CsrComparison> csr =
         posted
             .optionalBytes("copy")

@@ -11,12 +11,29 @@ import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reviews an OpenPGP signature over a key by its signed packets, whatever the request calls it. */
-final class KeySignatureReview {
+public final class KeySignatureReview {
   static final String KIND = "OpenPGP key";
 
+  private static final String STATE = "state that ";
+
   private KeySignatureReview() {}
+
+  /** Returns the warnings for a request in which no key signature can be seen. */
+  public static List<String> unshown(SigningRequest request) {
+    return Stream.of(request.name(), NamedFile.nameOf(request))
+            .anyMatch(name -> name.startsWith(KeySignature.NAME))
+        ? List.of(
+            "it is named as an OpenPGP key signature, but none can be shown, so it may be anything")
+        : List.of();
+  }
+
+  /** Returns true for the sentence of a signature that neither revokes nor binds. */
+  static boolean isRoutine(String sentence) {
+    return sentence.startsWith(STATE);
+  }
 
   /**
    * Returns nothing for other content, and for a key's first certification, which has its own
@@ -29,12 +46,13 @@ final class KeySignatureReview {
             ? Optional.of(content)
             : KeySignature.behind(request);
     Optional<KeyStatement> said = hashed.map(Octets::toByteArray).flatMap(KeyStatement::of);
-    if (said.isEmpty() && NamedFile.nameOf(request).startsWith(KeySignature.NAME)) {
-      page.warn("it is named as an OpenPGP key signature, but the signed bytes do not show one");
+    if (said.isEmpty()) {
+      unshown(request).forEach(page::warn);
     }
     return said.filter(
             one ->
                 !(KeyCertification.isNamedAsOne(request)
+                    && request.subject() == null
                     && one.act() == Act.CERTIFY
                     && one.expires().isEmpty()))
         .map(one -> describe(ring, request.key(), one, page));
@@ -85,9 +103,10 @@ final class KeySignatureReview {
     String expires = said.expires().map(end -> "expires at " + end).orElse("never expires");
     return switch (said.act()) {
       case CERTIFY ->
-          "state that %s has the user ID %s and %s"
-              .formatted(key, Headline.name(said.userId()), expires);
-      case DESCRIBE -> "state that %s %s".formatted(key, expires);
+          STATE
+              + "%s has the user ID %s and %s"
+                  .formatted(key, Headline.name(said.userId()), expires);
+      case DESCRIBE -> STATE + "%s %s".formatted(key, expires);
       case BIND -> "let %s %s for %s %s".formatted(subkey, uses(said), key, until);
       case ACCEPT_PRIMARY -> "agree that %s belongs to %s".formatted(subkey, key);
       case REVOKE -> "revoke %s and all its subkeys for good".formatted(key);

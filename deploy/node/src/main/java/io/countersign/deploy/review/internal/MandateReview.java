@@ -9,6 +9,7 @@ import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,6 +88,9 @@ public final class MandateReview {
           .match()
           .ifPresent(one -> one.warnings().forEach(text -> warnings.add(which + ": " + text)));
       content.ifPresent(one -> one.warnings().forEach(text -> warnings.add(which + ": " + text)));
+      if (content.isEmpty()) {
+        KeySignatureReview.unshown(entry).forEach(text -> warnings.add(which + ": " + text));
+      }
       // The attributes of a CMS signature hold only the file's digest.
       boolean shown = content.filter(one -> !one.kind().equals("cms")).isPresent();
       unseen += !shown && claim.match().isEmpty() ? 1 : 0;
@@ -110,6 +114,8 @@ public final class MandateReview {
     String title =
         "a batch of %d %s".formatted(entries.size(), entries.size() == 1 ? "document" : "documents")
             + (confirmed.isEmpty() ? "" : "; your copies match " + confirmed.size());
+    // The headline has room for few entries.
+    names.sort(Comparator.comparing(KeySignatureReview::isRoutine));
     return new Review(
         Batch.PURPOSE,
         title,

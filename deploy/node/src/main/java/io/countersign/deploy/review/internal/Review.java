@@ -166,7 +166,7 @@ public record Review(
         headline);
   }
 
-  Review warning(List<String> more) {
+  public Review warning(List<String> more) {
     return new Review(
         kind,
         title,

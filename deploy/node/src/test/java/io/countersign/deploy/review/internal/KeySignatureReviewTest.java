@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.request.Batch;
+import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -88,13 +90,13 @@ class KeySignatureReviewTest {
       Review review = review(NAME, bytes);
 
       assertThat(review.headline()).isEmpty();
-      assertThat(review.warnings()).anyMatch(text -> text.contains("do not show one"));
+      assertThat(review.warnings()).anyMatch(text -> text.contains("none can be shown"));
     }
   }
 
   @Test
   void anEd25519RequestShowsOnlyThePacketsThatItSignsTheHashOf() {
-    byte[] stated = signed(0x28, "", OWN, FOREIGN);
+    byte[] stated = signed(0x13, "", OWN, USER);
     FileSubject subject =
         new FileSubject(
             NAME,
@@ -107,11 +109,47 @@ class KeySignatureReviewTest {
         List.of(
             honest, DocumentDigests.hash("SHA-512", signed(0x20, "", OWN)), Octets.of(stated))) {
       SigningRequest request =
-          request(NAME, SignatureAlgorithm.ED25519, message.toByteArray()).withSubject(subject);
+          request(
+                  "OpenPGP key certification of main",
+                  SignatureAlgorithm.ED25519,
+                  message.toByteArray())
+              .withSubject(subject);
 
       assertThat(Review.of(MADE.ring(), request, message, false).headline().isPresent())
           .isEqualTo(message.equals(honest));
     }
+  }
+
+  @Test
+  void aBatchLeadsWithItsRevocationAndWarnsOfAnEntryWithoutPackets() {
+    byte[] expiry = signed(0x1f, ONE_DAY, OWN);
+    List<Batch.Entry> entries =
+        List.of(
+            entry(expiry, true),
+            entry(signed(0x28, "", OWN, FOREIGN), true),
+            entry(signed(0x20, "", OWN), false));
+
+    Review review =
+        MandateReview.of(
+            MADE.ring(),
+            new TestMandates(MADE, Instant.ofEpochSecond(ANY.notBefore()))
+                .of(Batch.PURPOSE, Batch.of(entries)),
+            Map.of(),
+            false);
+
+    assertThat(sentence(review)).startsWith("sign 3 items (Document, OpenPGP key): revoke subkey ");
+    assertThat(review.warnings()).anyMatch(text -> text.matches("entry 3: .*none can be shown.*"));
+  }
+
+  private static Batch.Entry entry(byte[] bytes, boolean enclosed) {
+    return new Batch.Entry(
+        NAME,
+        ANY.purpose(),
+        RS256.label(),
+        bytes.length,
+        Octets.of(bytes).sha256().hex(),
+        enclosed ? Octets.of(bytes) : Octets.EMPTY,
+        null);
   }
 
   private static String sentence(Review review) {
