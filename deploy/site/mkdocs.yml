@@ -38,6 +38,7 @@ nav:
       - guides/root-ca-and-acme.md
       - guides/sign-a-release-from-ci.md
       - guides/sign-packages.md
+      - guides/move-an-openpgp-key.md
       - guides/encrypt-application-data.md
       - guides/three-sites.md
       - guides/acme-at-three-sites.md
