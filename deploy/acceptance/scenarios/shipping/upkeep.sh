@@ -31,3 +31,9 @@ must cs key add keys.conf --wait "$limit"
 change bind release-expiring.asc weekly --expires 2080-01-01 -o bound.asc
 says 0 '^sub:-:.*:3471292800:.*:s:' shown bound.asc
 inspected 'Expiration time: 2080-01-01' bound.asc
+
+# This file has the outline of a binding. It does not take the grant's only slot.
+printf '\x99\0\1\4\4\x18\1\x08\0\0\4\xff\0\0\0\6' >binding
+approved request grant --key weekly --count 1 --valid-for 1h
+says 3 'no grant covers a signature over' cs sign binding --key weekly --grant any
+must cs sign keys.conf --key weekly --grant any --wait "$limit"
