@@ -83,7 +83,8 @@ public record CertificateEdits(
   }
 
   /** Sets the expiry of the primary key or of a subkey. */
-  public List<Edit> expire(OpenPgpCertificate.Key key, Expiry expiry) throws IOException {
+  public List<Edit> expire(OpenPgpCertificate.Key named, Expiry expiry) throws IOException {
+    OpenPgpCertificate.Key key = own(named);
     requireUnrevoked(key);
     Optional<Instant> end = expiry.after(now);
     if (!key.isPrimary()) {
@@ -206,7 +207,8 @@ public record CertificateEdits(
   }
 
   /** Revokes the primary key or a subkey. A revoked one can be revoked again, as compromised. */
-  public List<Edit> revoke(OpenPgpCertificate.Key key, Cause cause) throws IOException {
+  public List<Edit> revoke(OpenPgpCertificate.Key named, Cause cause) throws IOException {
+    OpenPgpCertificate.Key key = own(named);
     if (cause != Cause.COMPROMISED) {
       requireUnrevoked(key);
     }
@@ -237,6 +239,11 @@ public record CertificateEdits(
                   : PGPPublicKey.addCertification(key, made));
     }
     return OpenPgpCertificate.of(ring);
+  }
+
+  /** Returns a key as this certificate has it. A resumed request names it from a newer copy. */
+  private OpenPgpCertificate.Key own(OpenPgpCertificate.Key named) {
+    return certificate.find(named.fingerprint()).orElseThrow();
   }
 
   private PGPPublicKey primary() {

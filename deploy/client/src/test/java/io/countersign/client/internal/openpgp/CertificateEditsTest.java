@@ -84,6 +84,18 @@ class CertificateEditsTest {
   }
 
   @Test
+  void aResumedRequestHasTheSameBytesAfterTheKeyHasChanged() throws IOException {
+    CertificateEdits then = edits();
+    var cause = CertificateEdits.Cause.RETIRED;
+    var revocation = then.revoke(key.primary(), cause).get(0).toBeSigned();
+    var extension = then.expire(key.primary(), NEVER).get(0).toBeSigned();
+    apply(edits().expire(key.primary(), new Expiry("2y")));
+    assertThat(then.revoke(key.primary(), cause).get(0).toBeSigned()).isEqualTo(revocation);
+    apply(edits().revoke(key.primary(), cause));
+    assertThat(then.expire(key.primary(), NEVER).get(0).toBeSigned()).isEqualTo(extension);
+  }
+
+  @Test
   void anExpiryIsUnambiguousAndInTheFuture() {
     for (String text :
         List.of("", "2", "6m", "0d", "99y", "2025-12-31", "01/02/2030", "2030-02-30")) {
