@@ -80,7 +80,7 @@ public final class FurtherKeysReader {
     if ((hasSeveralOwners() || hasOutsiders()) && !keyFields.namesAgents()) {
       problems.add(
           "keys: agents is missing: this ring's keys have different approvers, so list"
-              + " who may approve for the new ones");
+              + " who may approve for the new ones as agents = [NAME, ...] in this file, and give it to 'countersign key add'");
     }
     List<Plan.Agent> entitled =
         keyFields.entitled(agents(), keys).stream()
