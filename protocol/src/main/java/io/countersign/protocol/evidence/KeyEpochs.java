@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.thresholdrsa.KeyId;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -27,6 +28,16 @@ public final class KeyEpochs {
   public static Instant since(Ring ring, Ring.KeySet key) {
     Long seconds = ring.view().past.keysReshared().get(key.modulus());
     return seconds == null ? ring.added(key) : Instant.ofEpochSecond(seconds);
+  }
+
+  /**
+   * Returns true if RSA signers add offsets to their shares of this sharing, in place of its public
+   * remainder. They do if a record of version 5 committed it, so the answer for a sharing never
+   * changes.
+   */
+  public static boolean usesOffsets(Ring ring, PublicRecord sharing) {
+    Integer from = ring.view().past.offsetsFrom().get(sharing.modulus());
+    return from != null && sharing.epoch() >= from;
   }
 
   /** Returns the ended epochs of all keys, oldest first. Their shares must be destroyed. */

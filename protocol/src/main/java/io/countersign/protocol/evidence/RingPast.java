@@ -1,6 +1,7 @@
 package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param setApart the keys whose approvers differed from the admin key's when they entered the ring
  * @param keysAdded by modulus, the time of the first record that listed each key, in epoch seconds
  * @param keysReshared by modulus, the time of the latest record that reshared each key
+ * @param offsetsFrom by modulus, the lowest epoch number that {@link KeyEpochs#usesOffsets}
  * @param formerEpochs the keys as they were when each epoch ended, oldest first
  */
 record RingPast(
@@ -31,6 +33,7 @@ record RingPast(
     Set<String> setApart,
     Map<BigInteger, Long> keysAdded,
     Map<BigInteger, Long> keysReshared,
+    Map<BigInteger, Integer> offsetsFrom,
     List<Ring.KeySet> formerEpochs) {
 
   /** Returns the past up to and including a record. */
@@ -64,11 +67,12 @@ record RingPast(
             apart,
             keysAdded(before, now),
             before.map(last -> last.past.keysReshared()).orElse(Map.of()),
+            before.map(last -> last.past.offsetsFrom()).orElse(Map.of()),
             before.map(last -> last.past.formerEpochs()).orElse(List.of()));
     for (Ring.KeySet was : before.map(last -> last.keys.values()).orElse(List.of())) {
       Ring.KeySet is = now.keys.getOrDefault(was.name(), was);
       if (KeyEpochs.isLater(was, is)) {
-        past = past.ending(was, AutomaticRecord.issued(now.record));
+        past = past.ending(was, now);
       }
     }
     return past;
@@ -86,11 +90,15 @@ record RingPast(
     return owners;
   }
 
-  private RingPast ending(Ring.KeySet epoch, long at) {
+  private RingPast ending(Ring.KeySet epoch, RingView now) {
     Map<BigInteger, Long> reshared = new HashMap<>(keysReshared);
-    reshared.put(epoch.modulus(), at);
+    reshared.put(epoch.modulus(), AutomaticRecord.issued(now.record));
+    Map<BigInteger, Integer> offsets = new HashMap<>(offsetsFrom);
+    if (Feature.SHARE_OFFSETS.in(now.formatVersion)) {
+      offsets.putIfAbsent(epoch.modulus(), KeyEpochs.epoch(epoch) + 1);
+    }
     List<Ring.KeySet> ended = Stream.concat(formerEpochs.stream(), Stream.of(epoch)).toList();
-    return new RingPast(formerParties, keyOwners, setApart, keysAdded, reshared, ended);
+    return new RingPast(formerParties, keyOwners, setApart, keysAdded, reshared, offsets, ended);
   }
 
   private static Map<BigInteger, Long> keysAdded(Optional<RingView> before, RingView now) {

@@ -1,5 +1,7 @@
 package io.countersign.protocol.evidence;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.countersign.protocol.evidence.internal.form.MayLack;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The canonical encoding of a verified {@link Ring}: all that it needs to verify later records
@@ -40,6 +43,7 @@ public final class RingState {
    * @param hashes the hashes of all records, concatenated
    */
   @ReadsUpTo(VERSION)
+  @MayLack("offsetsFrom")
   record Head(
       String type,
       int v,
@@ -47,7 +51,8 @@ public final class RingState {
       long settled,
       PendingChanges pending,
       List<String> setApart,
-      Octets hashes) {}
+      Octets hashes,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable Map<String, Integer> offsetsFrom) {}
 
   /** See {@link RingPast}. Public keys are in hex, and holdings are {@code KEY/DEVICE}. */
   private record Past(
@@ -97,7 +102,8 @@ public final class RingState {
             view.settled(),
             view.pending,
             view.past.setApart().stream().sorted().toList(),
-            Octets.of(hashes.array()));
+            Octets.of(hashes.array()),
+            rekeyed(view.past.offsetsFrom(), modulus -> Octets.of(modulus.toByteArray()).hex()));
     Past past =
         new Past(
             view.past.formerParties().stream().map(RingState::entry).toList(),
@@ -163,6 +169,7 @@ public final class RingState {
         Set.copyOf(head.setApart()),
         Lazy.map(() -> rekeyed(past.get().keysAdded(), RingState::modulus)),
         Lazy.map(() -> rekeyed(past.get().keysReshared(), RingState::modulus)),
+        head.offsetsFrom() == null ? Map.of() : rekeyed(head.offsetsFrom(), RingState::modulus),
         Lazy.list(() -> past.get().formerEpochs().stream().map(FormerKey::keySet).toList()));
   }
 

@@ -8,6 +8,9 @@ import io.countersign.protocol.internal.record.RecordName;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
+import io.countersign.protocol.thresholdrsa.SigningMode;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -49,6 +52,29 @@ class UpgradeTest extends PeopleRingFixture {
             now.getEpochSecond() + 60,
             "ab".repeat(16));
     ProposedRecord.check(request, document, ring, now, /* asIssued= */ false);
+  }
+
+  @Test
+  void onlySharingsCommittedAfterTheUpgradeUseOffsets() {
+    handOver();
+    TestResharing resharing = new TestResharing(MADE);
+    PublicRecord earlier = refreshed(resharing);
+    people.upgrade(ring);
+    assertThat(KeyEpochs.usesOffsets(ring, earlier)).isFalse();
+    assertThat(RingState.encode(ring)).asString().doesNotContain("offsetsFrom");
+
+    PublicRecord later = refreshed(resharing);
+
+    for (Ring reader : List.of(ring, RingState.decodeTrusted(RingState.encode(ring)))) {
+      assertThat(KeyEpochs.usesOffsets(reader, earlier)).isFalse();
+      assertThat(KeyEpochs.usesOffsets(reader, later)).isTrue();
+    }
+  }
+
+  private PublicRecord refreshed(TestResharing resharing) {
+    take(change().refresh(TestRing.MAIN));
+    resharing.commit(ring, TestRing.MAIN);
+    return ring.key(TestRing.MAIN).orElseThrow().sharing(SigningMode.PARALLEL).orElseThrow();
   }
 
   @Test

@@ -64,6 +64,9 @@ public enum Feature {
   /** A request names the file that its bytes were made from. */
   SUBJECTS(5),
 
+  /** The signers of a reshared RSA key take the public remainder into their exponents. */
+  SHARE_OFFSETS(5),
+
   /** Nothing is taken away until those who remain have shown that they suffice. */
   SURVIVAL_PROOFS(5);
 
