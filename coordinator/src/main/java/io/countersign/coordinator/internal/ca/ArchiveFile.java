@@ -1,6 +1,8 @@
 package io.countersign.coordinator.internal.ca;
 
 import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.internal.inventory.CertificateType;
+import io.countersign.protocol.internal.inventory.X509Facts;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -32,6 +34,15 @@ record ArchiveFile(String id, List<Item> items) {
    * @param stored as {@link CaEntry#encode} returns it
    */
   record Item(String name, IndexRow row, Octets stored) {
+    /**
+     * Returns empty for a damaged entry. Every release must derive the same row, because each
+     * coordinator writes a listed file itself.
+     */
+    static Optional<Item> of(CertificateType type, String name, byte[] stored) {
+      return IndexRow.of(stored, type == CertificateType.X509 ? X509Facts::asArchived : type::facts)
+          .map(row -> new Item(name, row, Octets.of(stored)));
+    }
+
     CaEntry entry() throws IOException {
       return CaEntry.decode("archived CA entry " + name, stored.toByteArray());
     }

@@ -99,9 +99,9 @@ record Archiver(
         }
         continue;
       }
-      Optional<IndexRow> row = Inventory.row(type, read.get());
-      if (row.isPresent() && row.get().notAfter() < due.getEpochSecond()) {
-        batch.add(new ArchiveFile.Item(name, row.get(), stored));
+      Optional<ArchiveFile.Item> item = ArchiveFile.Item.of(type, name, read.get());
+      if (item.isPresent() && item.get().row().notAfter() < due.getEpochSecond()) {
+        batch.add(item.get());
         bytes += stored.length();
       }
       if (batch.size() == FILE_ITEMS || bytes >= FILE_BYTES) {

@@ -41,6 +41,7 @@ public final class CertificateArchive {
   private final Map<String, Catalogue> catalogues = new HashMap<>();
   private final Set<String> reported = ConcurrentHashMap.newKeySet();
   private final Set<String> verified = ConcurrentHashMap.newKeySet();
+  private final Map<String, Map<String, IndexRow>> corrected = new ConcurrentHashMap<>();
   private volatile SoftReference<ArchiveFile> lastRead = new SoftReference<>(null);
 
   /** A search needs a file that this coordinator cannot read. */
@@ -154,12 +155,25 @@ public final class CertificateArchive {
 
   private Optional<ArchiveFile.Item> stored(String folder, CertificateType type, String name)
       throws IOException {
-    return storage
-        .read(folder, name)
-        .flatMap(
-            entry ->
-                Inventory.row(type, entry)
-                    .map(row -> new ArchiveFile.Item(name, row, Octets.of(entry))));
+    return storage.read(folder, name).flatMap(entry -> ArchiveFile.Item.of(type, name, entry));
+  }
+
+  /**
+   * Returns, by name, the rows for a search by key where a file of X.509 certificates has others:
+   * those of RSA keys with an unusual label. The first call for a file parses all its certificates.
+   */
+  Map<String, IndexRow> correctedRows(ArchiveFile file) {
+    return corrected.computeIfAbsent(
+        file.id(),
+        id -> {
+          Map<String, IndexRow> rows = new HashMap<>();
+          for (ArchiveFile.Item item : file.items()) {
+            Inventory.row(CertificateType.X509, item.stored().toByteArray())
+                .filter(row -> !row.hasTermsOf(item.row()))
+                .ifPresent(row -> rows.put(item.name(), row));
+          }
+          return Map.copyOf(rows);
+        });
   }
 
   /** Reads a file only until it was intact once. */

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.LongStream;
 
 /**
@@ -31,6 +33,15 @@ final class IndexRow {
   private IndexRow(long notAfter, long[] terms) {
     this.notAfter = notAfter;
     this.terms = terms;
+  }
+
+  /** Returns the row of a stored entry, unless that is damaged. */
+  static Optional<IndexRow> of(byte[] stored, Function<Octets, CertificateFacts> reader) {
+    try {
+      return Optional.of(new IndexRow(reader.apply(CaEntry.decode("an entry", stored).der())));
+    } catch (IOException | IllegalArgumentException damaged) {
+      return Optional.empty();
+    }
   }
 
   static IndexRow read(DataInput in) throws IOException {
@@ -65,6 +76,10 @@ final class IndexRow {
 
   private static long term(Octets hash) {
     return hash.asBuffer().getLong() & -IndexSegment.ROWS;
+  }
+
+  boolean hasTermsOf(IndexRow other) {
+    return Arrays.equals(terms, other.terms);
   }
 
   long notAfter() {

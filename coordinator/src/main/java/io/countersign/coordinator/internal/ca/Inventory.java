@@ -219,12 +219,17 @@ public final class Inventory {
       if (page.more || position(id, Integer.MAX_VALUE).compareTo(page.last) <= 0) {
         continue;
       }
-      List<ArchiveFile.Item> items = archive.file(folder, id).items();
+      ArchiveFile file = archive.file(folder, id);
+      Map<String, IndexRow> corrected =
+          query.type() == CertificateType.X509 && !query.subjectKeys().isEmpty()
+              ? archive.correctedRows(file)
+              : Map.of();
+      List<ArchiveFile.Item> items = file.items();
       for (int at = 0; at < items.size(); at++) {
         ArchiveFile.Item item = items.get(at);
         String name = item.name();
         // For a while a certificate is in the storage too, and after a restore in two files.
-        if (item.row().mayMatch(query, terms)
+        if (corrected.getOrDefault(name, item.row()).mayMatch(query, terms)
             && position(id, at).compareTo(page.last) > 0
             && archive.filesWith(folder, name).indexOf(id) == 0
             && storage.read(folder, name).isEmpty()) {
@@ -317,11 +322,7 @@ public final class Inventory {
   }
 
   static Optional<IndexRow> row(CertificateType type, byte[] stored) {
-    try {
-      return Optional.of(new IndexRow(type.facts(CaEntry.decode("an entry", stored).der())));
-    } catch (IOException | IllegalArgumentException damaged) {
-      return Optional.empty();
-    }
+    return IndexRow.of(stored, type::facts);
   }
 
   private FolderIndex index(String folder) {

@@ -10,6 +10,7 @@ import io.countersign.coordinator.internal.retention.ArchiveCopies;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.inventory.CertificateFacts;
 import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.testing.TestCrls;
@@ -338,6 +339,58 @@ class ArchiverTest {
     sign(TestCrls.crl(1, CRLReason.keyCompromise, LongStream.of(2)));
     assertThatThrownBy(() -> sign(rsaLeaf(4, WITHOUT_NULL)))
         .hasMessageStartingWith("ca:compromised-key");
+  }
+
+  /** Stores a certificate, and archives it as release 0.4.0 does. */
+  private void archiveWithTheHashOfItsLabel(Path directory) throws IOException {
+    byte[] content = rsaLeaf(1, WITHOUT_NULL);
+    Path entry = UnsignedCertificates.write(journal, KEY, BigInteger.ONE, content);
+    Octets key = Octets.of(rsa(WITHOUT_NULL).getEncoded()).sha256();
+    IndexRow row =
+        new IndexRow(
+            new CertificateFacts(
+                BigInteger.ONE,
+                List.of("rsa.test"),
+                false,
+                Optional.empty(),
+                key,
+                day(90).getEpochSecond()));
+    String folder = Inventory.folderOf(KEY, CertificateType.X509);
+    CertificateArchive earlier = new CertificateArchive(new FileCaStorage(journal), directory);
+    earlier.write(
+        folder, List.of(new ArchiveFile.Item("1", row, Octets.of(Files.readAllBytes(entry)))));
+    earlier.listNewFiles(folder);
+  }
+
+  @Test
+  void aKeyThatWasArchivedUnderAnotherLabelIsFound() throws IOException {
+    archiveWithTheHashOfItsLabel(journal);
+    archive(200);
+    Octets key = Octets.of(rsa(USUAL).getEncoded()).sha256();
+
+    assertThat(found(LIVE)).isEmpty();
+    assertThat(found(ALL.withSubjects(List.of(), List.of(), List.of(key)))).containsExactly(1);
+  }
+
+  @Test
+  void aStandbyWritesTheSameFileAsAnEarlierRelease(@TempDir Path other) throws IOException {
+    Set<String> confirmed = new HashSet<>();
+    archiveWithTheHashOfItsLabel(other);
+
+    database.archive(KEY, day(200), false, copies(confirmed, Set.of()));
+
+    assertThat(confirmed).hasSize(1);
+  }
+
+  @Test
+  void aServingCoordinatorWritesTheSameFileAsAnEarlierRelease() throws IOException {
+    UnsignedCertificates.write(journal, KEY, BigInteger.ONE, rsaLeaf(1, WITHOUT_NULL));
+    database.archive(KEY, day(200), true, ALONE);
+    List<Path> own = files("ca-archive");
+
+    archiveWithTheHashOfItsLabel(journal);
+
+    assertThat(files("ca-archive")).isEqualTo(own);
   }
 
   @Test

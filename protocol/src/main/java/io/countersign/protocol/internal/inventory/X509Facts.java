@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.ASN1ObjectIdentifier;
@@ -39,6 +40,19 @@ public final class X509Facts {
   private X509Facts() {}
 
   static CertificateFacts of(Octets der) {
+    return read(der, X509Facts::usual);
+  }
+
+  /**
+   * Returns the facts as archive files index them: the label of an RSA key is part of its hash.
+   *
+   * @throws IllegalArgumentException if it is no certificate
+   */
+  public static CertificateFacts asArchived(Octets der) {
+    return read(der, X509Facts::uncompressed);
+  }
+
+  private static CertificateFacts read(Octets der, UnaryOperator<SubjectPublicKeyInfo> form) {
     TBSCertificate fields =
         readable(
                 () ->
@@ -54,19 +68,20 @@ public final class X509Facts {
             .toList(),
         /* exactNames= */ false,
         Optional.empty(),
-        fingerprint(fields.getSubjectPublicKeyInfo()),
+        fingerprint(fields.getSubjectPublicKeyInfo(), form),
         readable(() -> fields.getEndDate().getDate().toInstant().getEpochSecond())
             .orElse(Long.MAX_VALUE - 1));
   }
 
   /** Returns the {@link CertificateFacts#subjectKey} for a SubjectPublicKeyInfo. */
   public static Octets fingerprint(byte[] keyInfo) {
-    return fingerprint(SubjectPublicKeyInfo.getInstance(keyInfo));
+    return fingerprint(SubjectPublicKeyInfo.getInstance(keyInfo), X509Facts::usual);
   }
 
-  private static Octets fingerprint(SubjectPublicKeyInfo key) {
+  private static Octets fingerprint(
+      SubjectPublicKeyInfo key, UnaryOperator<SubjectPublicKeyInfo> form) {
     try {
-      return Octets.of(readable(() -> usual(key)).orElse(key).getEncoded(ASN1Encoding.DER))
+      return Octets.of(readable(() -> form.apply(key)).orElse(key).getEncoded(ASN1Encoding.DER))
           .sha256();
     } catch (IOException e) {
       throw new IllegalArgumentException("the subject's key has no encoding", e);
