@@ -32,12 +32,13 @@ import java.util.stream.LongStream;
  * differ in the number of expired certificates. Those are written without signing. What is timed is
  * signed by simulated devices.
  *
- * <p>Its arguments are an empty directory, the two numbers, and the number of rounds.
+ * <p>Its arguments are an empty directory, the two numbers, the number of rounds, and {@code all}
+ * or {@code restart}.
  */
 public final class InventoryBenchmark {
   private static final String KEY = "/v1/keys/main";
   private static final int RENEWALS = 10;
-  private static final int MOST_RESTARTS = 7;
+  private static final int MOST_RESTARTS = 15;
 
   private final TestRing ring = TestRing.of(2, 3, 2, 2);
   private final Instant now = Instant.now();
@@ -45,6 +46,7 @@ public final class InventoryBenchmark {
   private ApiFixture api;
   private int issued = 1;
   private int revoked;
+  private boolean compared;
 
   @FunctionalInterface
   private interface Step {
@@ -77,12 +79,22 @@ public final class InventoryBenchmark {
             new InventoryBenchmark(parent, Integer.parseInt(args[1])),
             new InventoryBenchmark(parent, Integer.parseInt(args[2])));
     int rounds = Integer.parseInt(args[3]);
-    compare(both, rounds, "issuing", InventoryBenchmark::issue);
-    compare(both, rounds, "revoking", InventoryBenchmark::revoke);
-    compare(both, rounds, "publishing", InventoryBenchmark::publish);
-    compare(both, rounds, "listing one name", InventoryBenchmark::list);
+    if (!args[4].equals("restart")) {
+      compare(both, rounds, "issuing", InventoryBenchmark::issue);
+      compare(both, rounds, "revoking", InventoryBenchmark::revoke);
+      compare(both, rounds, "publishing", InventoryBenchmark::publish);
+      compare(both, rounds, "listing one name", InventoryBenchmark::list);
+    }
+    int restarts = Math.min(rounds, MOST_RESTARTS);
+    compare(both, restarts, "restart and search", InventoryBenchmark::restart);
     compare(
-        both, Math.min(rounds, MOST_RESTARTS), "restart and search", InventoryBenchmark::restart);
+        both,
+        restarts,
+        "restart and copies",
+        one -> {
+          one.restart();
+          one.awaitCopies();
+        });
     for (InventoryBenchmark one : both) {
       one.api.end();
     }
@@ -96,6 +108,7 @@ public final class InventoryBenchmark {
         long start = System.nanoTime();
         step.at(both.get(side));
         nanos[side][Math.max(0, round)] = System.nanoTime() - start;
+        both.get(side).awaitCopies();
       }
     }
     Arrays.stream(nanos).forEach(Arrays::sort);
@@ -135,6 +148,7 @@ public final class InventoryBenchmark {
 
   private void restart() throws Exception {
     api.end();
+    compared = false;
     api = new ApiFixture(ring, new byte[0], folder);
     awaitIndex();
     list();
@@ -142,6 +156,14 @@ public final class InventoryBenchmark {
 
   private LongStream entries() {
     return LongStream.rangeClosed(2, revoked + 1L);
+  }
+
+  /** Waits for the comparison with the devices, which would slow the other coordinator's turn. */
+  private void awaitCopies() throws Exception {
+    for (int turn = 0; turn < 1000 && !compared; turn++) {
+      compared = get("/revocations").get("copies").get("uncompared").isEmpty();
+    }
+    assertThat(compared).isTrue();
   }
 
   private void awaitIndex() throws Exception {

@@ -17,10 +17,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs work on a CA database. Reservations and writes run in order on one thread. Lookups have
- * another, so that they cannot delay signing, and searches a third.
+ * another, so that they cannot delay signing, searches a third, and comparisons with the devices a
+ * fourth.
  */
 record CaThreads(
-    CaDatabase database, Executor writer, Executor reader, Executor searcher, Scheduler scheduler) {
+    CaDatabase database,
+    Executor writer,
+    Executor reader,
+    Executor searcher,
+    Executor comparer,
+    Scheduler scheduler) {
   private static final Logger LOG = LoggerFactory.getLogger(CaThreads.class);
   private static final Duration RETRY = Duration.ofSeconds(1);
 
@@ -30,6 +36,7 @@ record CaThreads(
         system.dispatchers().lookup("countersign.ca-storage.writing-dispatcher"),
         system.dispatchers().lookup("countersign.ca-storage.reading-dispatcher"),
         system.dispatchers().lookup("countersign.ca-storage.searching-dispatcher"),
+        system.dispatchers().lookup("countersign.ca-storage.comparing-dispatcher"),
         system.scheduler());
   }
 
@@ -39,6 +46,10 @@ record CaThreads(
 
   <T> CompletionStage<T> search(Work<T> work) {
     return run(work, searcher);
+  }
+
+  <T> CompletionStage<T> compare(Work<T> work) {
+    return run(work, comparer);
   }
 
   <T> CompletionStage<T> write(Work<T> work) {

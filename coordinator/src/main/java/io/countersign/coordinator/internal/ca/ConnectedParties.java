@@ -24,7 +24,7 @@ record ConnectedParties(DeviceCalls calls, CaThreads threads, ChainAudit audit)
 
   @Override
   public <T> CompletionStage<T> search(Work<T> work) {
-    return threads.search(work);
+    return threads.compare(work);
   }
 
   @Override

@@ -48,6 +48,7 @@ final class CopyExchange {
   private record Place(String device, String key, String serial) {}
 
   private final CopyParties parties;
+  private final SharedListings listings;
   private final Ring ring;
   private final InstantSource clock;
   private final Map<String, Heard> heard = new ConcurrentHashMap<>();
@@ -58,6 +59,7 @@ final class CopyExchange {
    */
   CopyExchange(CopyParties parties, Ring ring, InstantSource clock) {
     this.parties = parties;
+    this.listings = new SharedListings(parties);
     this.ring = ring;
     this.clock = clock;
   }
@@ -77,6 +79,7 @@ final class CopyExchange {
   }
 
   void stored(Ring.KeySet key, String name) {
+    listings.outdate(key);
     for (DeviceCopies one : of(key)) {
       if (isUp(one.device())) {
         one.add(name);
@@ -216,13 +219,18 @@ final class CopyExchange {
             .noneMatch(type -> key.record().purposes().contains(type.label()))) {
       return List.of();
     }
-    Runnable afterRestoring = () -> of(key).forEach(DeviceCopies::scanAgain);
+    Runnable afterRestoring =
+        () -> {
+          listings.outdate(key);
+          of(key).forEach(DeviceCopies::scanAgain);
+        };
     return ring.inForce(Role.DEVICE).stream()
         .map(
             device ->
                 copies.computeIfAbsent(
                     new Place(device.name(), key.name(), key.serial()),
-                    place -> new DeviceCopies(parties, place.device(), key, afterRestoring)))
+                    place ->
+                        new DeviceCopies(parties, listings, place.device(), key, afterRestoring)))
         .toList();
   }
 

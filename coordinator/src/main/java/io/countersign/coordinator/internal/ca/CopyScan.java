@@ -132,7 +132,7 @@ final class CopyScan {
     return wanted;
   }
 
-  /** Each certificate is a task of its own, so that searches and signing go on meanwhile. */
+  /** Each certificate is a task of its own, so that other scans and signing go on meanwhile. */
   private CompletionStage<Boolean> fetch(long position, Set<String> names) {
     return page(position, /* namesOnly= */ false)
         .thenCompose(

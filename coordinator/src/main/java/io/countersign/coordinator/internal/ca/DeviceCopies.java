@@ -43,6 +43,7 @@ final class DeviceCopies {
   private record Batch(List<String> names, Optional<CopyLine> chain, Octets lines) {}
 
   private final CopyParties parties;
+  private final SharedListings listings;
   private final String device;
   private final Ring.KeySet key;
   private final Runnable afterRestoring;
@@ -60,8 +61,14 @@ final class DeviceCopies {
   private CompletionStage<Boolean> last = completedFuture(true);
   private boolean queued;
 
-  DeviceCopies(CopyParties parties, String device, Ring.KeySet key, Runnable afterRestoring) {
+  DeviceCopies(
+      CopyParties parties,
+      SharedListings listings,
+      String device,
+      Ring.KeySet key,
+      Runnable afterRestoring) {
     this.parties = parties;
+    this.listings = listings;
     this.device = device;
     this.key = key;
     this.afterRestoring = afterRestoring;
@@ -153,7 +160,7 @@ final class DeviceCopies {
     unsent.clear();
     stale = false;
     return append(Octets.EMPTY)
-        .thenCompose(answers -> parties.search(database -> database.copied().names(key)))
+        .thenCompose(answers -> listings.names(key, generation))
         .thenCompose(
             names -> new CopyScan(parties, device, key, names, restored::incrementAndGet).run())
         .thenCompose(

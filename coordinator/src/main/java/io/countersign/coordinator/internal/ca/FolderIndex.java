@@ -125,15 +125,20 @@ final class FolderIndex {
     }
     IntFunction<String> nameOf =
         row -> full.get(row / IndexSegment.ROWS).name(row % IndexSegment.ROWS);
-    long[] byHash = new long[full.size() * IndexSegment.ROWS];
-    Arrays.setAll(byHash, row -> (long) nameOf.apply(row).hashCode() << Integer.SIZE | row);
-    Arrays.sort(byHash);
+    int rows = full.size() * IndexSegment.ROWS;
+    // A hash table: the last row of each bucket, and for each row the one before it.
+    int[] last = new int[rows + 1];
+    int[] previous = new int[rows];
+    Arrays.fill(last, -1);
+    for (int row = 0; row < rows; row++) {
+      int bucket = Math.floorMod(nameOf.apply(row).hashCode(), last.length);
+      previous[row] = last[bucket];
+      last[bucket] = row;
+    }
     return name -> {
-      int hash = name.hashCode();
-      for (int at = IndexSegment.first(byHash.length, i -> byHash[i] >> Integer.SIZE >= hash);
-          at < byHash.length && byHash[at] >> Integer.SIZE == hash;
-          at++) {
-        if (nameOf.apply((int) byHash[at]).equals(name)) {
+      int bucket = Math.floorMod(name.hashCode(), last.length);
+      for (int row = last[bucket]; row >= 0; row = previous[row]) {
+        if (nameOf.apply(row).equals(name)) {
           return true;
         }
       }

@@ -7,6 +7,7 @@ import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.internal.inventory.CopyStanding;
 import io.countersign.protocol.internal.x509.CopyMessage;
 import io.countersign.protocol.internal.x509.CopyMessage.AskCopies;
@@ -58,6 +59,31 @@ class CopyExchangeTest implements CopyParties {
   private final List<String> audited = new ArrayList<>();
   private CaDatabase database;
   private CopyExchange exchange;
+  private int listings;
+
+  /** Runs once, when the X.509 certificates have been listed and the result is not yet returned. */
+  private Meanwhile whileListing = () -> {};
+
+  private interface Meanwhile {
+    void run() throws IOException;
+  }
+
+  private final class Watched extends ForwardingStorage {
+    Watched(Path journal) {
+      super(journal);
+    }
+
+    @Override
+    public void forEachName(String in, NameAction action) throws IOException {
+      super.forEachName(in, action);
+      if (in.equals(Inventory.folderOf(KEY, CertificateType.X509))) {
+        listings++;
+        Meanwhile once = whileListing;
+        whileListing = () -> {};
+        once.run();
+      }
+    }
+  }
 
   private static Ring authority() {
     Ring ring = RING.freshRing();
@@ -72,20 +98,24 @@ class CopyExchangeTest implements CopyParties {
 
   private void start(String journal, List<String> devices) {
     Path path = folder.resolve(journal);
-    database = new CaDatabase(new FileCaStorage(path), path, InstantSource.fixed(NOW));
+    database = new CaDatabase(new Watched(path), path, InstantSource.fixed(NOW));
     exchange = new CopyExchange(this, CA, InstantSource.fixed(NOW));
     database.onStored(exchange::stored);
     devices.forEach(device -> exchange.reported(device, 1));
   }
 
   private void sign(byte[] content) throws IOException {
+    store(content);
+    assertThat(exchange.deposit(KEY)).isCompletedWithValue(true);
+  }
+
+  private void store(byte[] content) throws IOException {
     SignedRequest signed = TestPurposes.request(RING, KEY.name(), "x509", "tbs", content, NOW);
     database.record(
         SigningInput.of(KEY, signed, Optional.of(Octets.of(content))).orElseThrow(),
         new FirstSignature(RING.dealing(KEY.name()), Engines.best(), new SecureRandom())
             .sign(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, content)
             .octets());
-    assertThat(exchange.deposit(KEY)).isCompletedWithValue(true);
   }
 
   private void issue(int serial, int year) throws IOException {
@@ -106,6 +136,32 @@ class CopyExchangeTest implements CopyParties {
     files.put(
         ALL.get(0),
         new StringBuilder(Stream.of(lines).map(CopyLine::text).collect(Collectors.joining())));
+  }
+
+  @Test
+  void devicesThatAreComparedTogetherShareOneListing() throws IOException {
+    issue(7, 2040);
+    files.clear();
+    listings = 0;
+    whileListing = () -> ALL.forEach(device -> exchange.reported(device, 1));
+
+    start("first", ALL.subList(0, 1));
+
+    assertThat(listings).isEqualTo(1);
+    assertThat(files.values()).hasSize(3).allSatisfy(file -> assertThat(file).contains("x509-7."));
+  }
+
+  @Test
+  void noDeviceSharesAListingThatLacksANewCertificate() {
+    whileListing =
+        () -> {
+          store(TestCrls.leaf(7, KEY.publicKey(), "2040-01-01T00:00:00Z"));
+          ALL.forEach(device -> exchange.reported(device, 1));
+        };
+
+    start("first", ALL.subList(0, 1));
+
+    assertThat(files.values()).hasSize(3).allSatisfy(file -> assertThat(file).contains("x509-7."));
   }
 
   @Test
