@@ -85,9 +85,14 @@ public final class NodeKeys implements AutoCloseable {
    * @throws ConfigException listing every mismatch
    */
   public static NodeKeys open(NodeConfig config, Clock clock) {
+    return open(config, VerifiedRecords.OWN, clock);
+  }
+
+  /** As {@link #open(NodeConfig, Clock)}, for a diagnosis. The records' type is internal. */
+  public static NodeKeys open(NodeConfig config, VerifiedRecords known, Clock clock) {
     Problems problems = new Problems();
     CompletableFuture<TlsKeys> tls = startReading(config.tls());
-    Ring ring = record(Sources.of(config), Optional.empty(), problems);
+    Ring ring = record(Sources.of(config), known::read, problems);
     if (ring != null) {
       ring.party(config.node()).ifPresent(party -> checkNode(config, ring, party, problems));
       checkShape(config, ring, problems);
@@ -101,7 +106,12 @@ public final class NodeKeys implements AutoCloseable {
    * @throws ConfigException listing every mismatch
    */
   public static NodeKeys open(Sources sources, Clock clock) {
-    return open(sources, Optional.empty(), clock);
+    return open(sources, VerifiedRecords.OWN, clock);
+  }
+
+  /** As {@link #open(Sources, Clock)}, for a diagnosis. The records' type is internal. */
+  public static NodeKeys open(Sources sources, VerifiedRecords known, Clock clock) {
+    return openWith(sources, known::read, clock);
   }
 
   /**
@@ -114,13 +124,17 @@ public final class NodeKeys implements AutoCloseable {
     Sources sources = requester.config().sources();
     StateCache cache =
         new StateCache(clientConf, sources.recordFile(), sources.recordPin(), requester.state());
-    return open(sources, Optional.of(cache), clock);
+    return openWith(sources, (first, pin) -> cache.load(), clock);
   }
 
-  private static NodeKeys open(Sources sources, Optional<StateCache> cache, Clock clock) {
+  private interface Loader {
+    Ring load(Path first, Octets pin) throws IOException;
+  }
+
+  private static NodeKeys openWith(Sources sources, Loader loader, Clock clock) {
     Problems problems = new Problems();
     CompletableFuture<TlsKeys> tls = startReading(sources.tls());
-    Ring ring = record(sources, cache, problems);
+    Ring ring = record(sources, loader, problems);
     if (ring != null && ring.revokes(sources.party())) {
       problems.add(sources.party() + " is revoked: no node of the ring would answer it");
     }
@@ -224,13 +238,9 @@ public final class NodeKeys implements AutoCloseable {
     return new NodeKeys(ring, records, identity, agreement, tls);
   }
 
-  private static @Nullable Ring record(
-      Sources sources, Optional<StateCache> cache, Problems problems) {
+  private static @Nullable Ring record(Sources sources, Loader loader, Problems problems) {
     try {
-      Ring ring =
-          cache.isPresent()
-              ? cache.get().load()
-              : VerifiedRecords.load(sources.recordFile(), sources.recordPin());
+      Ring ring = loader.load(sources.recordFile(), sources.recordPin());
       if (!ring.name().equals(sources.ring())) {
         problems.add(
             "the record is of ring " + ring.name() + ", the configuration says " + sources.ring());

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.config.internal.StateCache;
 import io.countersign.deploy.config.internal.StateFile;
+import io.countersign.deploy.config.internal.VerifiedChain;
+import io.countersign.deploy.config.internal.VerifiedRecords;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.RingState;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -15,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -27,6 +31,7 @@ class StateCacheTest {
   private static final TestRing RING = TestRing.of(2, 3, 2, 2);
   private final Ring ring = RING.freshRing();
   private final RecordFiles records;
+  private final List<String> texts = new ArrayList<>();
   private final Path conf;
   private final Path cache;
 
@@ -42,6 +47,7 @@ class StateCacheTest {
 
   private void revoke(String name) throws IOException {
     records.add(ring, ring.sequence() + 1, RING.next(ring, RingChange.of(ring).revoke(name)));
+    texts.add(records.text(ring.sequence()).orElseThrow());
   }
 
   private Ring load() throws IOException {
@@ -64,6 +70,32 @@ class StateCacheTest {
     Files.writeString(records.file(2), "damaged");
     Files.copy(records.file(3), records.file(4));
     assertThatThrownBy(this::load).hasMessageContaining("000004.jws");
+  }
+
+  @Test
+  void theCacheSparesOnlyAnEqualCopyItsVerification(@TempDir Path node) throws IOException {
+    revoke("agent-1-2");
+    load();
+    RecordFiles copy = new RecordFiles(Files.copy(records.file(0), node.resolve("ring.jws")));
+    for (int sequence = 1; sequence <= texts.size(); sequence++) {
+      copy.keep(sequence, texts.get(sequence - 1));
+    }
+    Optional<VerifiedChain> cached =
+        new StateCache(conf, records.file(0), RING.pin(), Optional.empty()).read();
+    VerifiedRecords known = new VerifiedRecords(cached);
+    RingRecord restored = cached.orElseThrow().ring().record();
+
+    assertThat(known.read(copy.file(0), RING.pin()).record()).isSameAs(restored);
+    assertThat(VerifiedRecords.load(copy.file(0), RING.pin()).record())
+        .as("a node's start")
+        .isNotSameAs(restored);
+    assertThatThrownBy(() -> known.read(records.file(0), RING.pin()))
+        .hasMessageContaining("000001.jws");
+    Files.delete(records.file(1));
+    assertThat(known.read(records.file(0), RING.pin()).sequence()).isZero();
+    assertThat(known.read(copy.file(0), RING.pin()).record())
+        .as("after a copy that lags")
+        .isSameAs(restored);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.countersign.deploy.doctor.internal;
 
+import io.countersign.deploy.config.internal.VerifiedRecords;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.doctor.RingCheck;
@@ -176,12 +177,20 @@ public final class BrokenRings {
   private void node(String node, String what, String wanted, Breaking breaking) throws IOException {
     RingFolder ring = copy();
     breaking.in(ring);
-    judge(what, wanted, Verdict.WRONG, NodeCheck.of(ring.node(node), Clock.systemUTC()));
+    judge(
+        what,
+        wanted,
+        Verdict.WRONG,
+        NodeCheck.of(ring.node(node), RequesterCheck.knownRecords(ring), Clock.systemUTC()));
   }
 
   private void later(String what, Duration by, String wanted) throws IOException {
     Clock clock = Clock.offset(Clock.systemUTC(), by);
-    judge(what, wanted, Verdict.WRONG, NodeCheck.of(copy().node("amber"), clock));
+    judge(
+        what,
+        wanted,
+        Verdict.WRONG,
+        NodeCheck.of(copy().node("amber"), VerifiedRecords.OWN, clock));
   }
 
   private void ring(String what, String wanted, Verdict verdict, Breaking breaking)

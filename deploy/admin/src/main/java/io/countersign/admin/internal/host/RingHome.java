@@ -6,13 +6,11 @@ import io.countersign.admin.Listener;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
-import io.countersign.deploy.config.RecordFolder;
-import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.deploy.config.internal.VerifiedRecords;
 import io.countersign.deploy.local.LocalRing;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.SystemPlace;
-import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
@@ -130,9 +128,7 @@ public record RingHome(Path home, String ring, Listener listener) {
 
   /** Reads the records that a node has. */
   public static Ring ringOf(NodeConfig config) throws IOException {
-    Ring ring = Ring.pinned(TextFile.line(config.recordFile(), Jws.MAX_CHARS), config.recordPin());
-    RecordFolder.beside(config.recordFile()).obey(ring);
-    return ring;
+    return VerifiedRecords.load(config.recordFile(), config.recordPin());
   }
 
   /** Returns true if a local ring's supervisor keeps the node running. */

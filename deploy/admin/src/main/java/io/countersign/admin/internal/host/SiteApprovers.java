@@ -13,6 +13,7 @@ import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.deploy.config.internal.VerifiedRecords;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
@@ -91,8 +92,26 @@ public record SiteApprovers(RingHome here) {
     }
     NodeConfig any = nodes.get(0);
     Ring ring = Ring.pinned(TextFile.line(any.recordFile(), Jws.MAX_CHARS), any.recordPin());
+    for (NodeConfig node : nodes) {
+      ring = later(ring, node);
+    }
     advance(ring, nodes, next -> {});
     return ring;
+  }
+
+  /** A sound copy is read whole, since this process may have verified an equal one. */
+  private static Ring later(Ring known, NodeConfig node) {
+    try {
+      if (next(known, node).isEmpty()) {
+        return known;
+      }
+      Ring whole = VerifiedRecords.load(node.recordFile(), known.genesis());
+      return whole.sequence() > known.sequence() && whole.interimCoordinator().isEmpty()
+          ? whole
+          : known;
+    } catch (IOException | EvidenceException damaged) {
+      return known;
+    }
   }
 
   /** A neighbour may be damaged or hostile, so only records that verify count. */

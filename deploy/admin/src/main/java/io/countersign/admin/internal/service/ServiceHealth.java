@@ -1,7 +1,6 @@
 package io.countersign.admin.internal.service;
 
 import io.countersign.admin.AdminException;
-import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.internal.assessment.Finding;
@@ -122,7 +121,7 @@ public final class ServiceHealth {
     String subject = ServiceAssessment.subject(node);
     if (failure instanceof AdminException refusal
         && refusal.reason() == AdminException.Reason.REMOTE) {
-      try (Session session = Session.uncached(ring, Listener.SILENT)) {
+      try (Session session = Session.open(ring)) {
         return PartyFindings.serviceDown(session.ring(), node);
       }
     }
@@ -154,7 +153,7 @@ public final class ServiceHealth {
     if (here.isEmpty() || !ring.hasRequester()) {
       return List.of();
     }
-    try (Session session = Session.uncached(ring, Listener.SILENT)) {
+    try (Session session = Session.open(ring)) {
       return session.ring().inForce(Role.SERVICE).stream()
           .map(Ring.Party::name)
           .filter(here::contains)

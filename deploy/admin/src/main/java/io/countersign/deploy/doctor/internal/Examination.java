@@ -4,6 +4,7 @@ import io.countersign.admin.internal.host.SiteApprovers;
 import io.countersign.admin.internal.ring.LocalFindings;
 import io.countersign.admin.internal.session.RequesterFiles;
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.deploy.config.internal.VerifiedRecords;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.local.LocalRing;
@@ -54,7 +55,8 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
           joined(RequesterFiles.finding(ring).stream().toList(), LocalFindings.of(ring));
       return new Examination(Diagnoses.group(name, parts), found, List.of());
     }
-    RequesterCheck requester = RequesterCheck.of(ring, clock);
+    VerifiedRecords records = RequesterCheck.knownRecords(ring);
+    RequesterCheck requester = RequesterCheck.of(ring, records, clock);
     List<Finding> findings = requester.assessment().with(LocalFindings.of(ring)).findings();
     parts.add(MachineCheck.of(ring.path()));
     for (String node : ring.nodeNames()) {
@@ -62,7 +64,7 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
       Diagnosis files =
           SiteApprovers.in(ring).isDormant(node)
               ? Diagnoses.good(node, "is unused, and need not run")
-              : withoutSymptoms(NodeCheck.of(ring.node(node), clock), findings);
+              : withoutSymptoms(NodeCheck.of(ring.node(node), records, clock), findings);
       parts.add(withHost(files, hosted));
     }
     if (!site) {

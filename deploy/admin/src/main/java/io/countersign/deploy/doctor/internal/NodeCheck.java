@@ -9,6 +9,7 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.ValidatorFile;
+import io.countersign.deploy.config.internal.VerifiedRecords;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.local.NodeProcess;
@@ -52,19 +53,21 @@ import java.util.Optional;
 final class NodeCheck {
 
   private final RingFolder.NodeFolder folder;
+  private final VerifiedRecords records;
   private final Clock clock;
   private final List<Diagnosis> parts = new ArrayList<>();
 
   /** The configuration with the addresses of the current record, once that is read. */
   private Optional<NodeConfig> moved = Optional.empty();
 
-  private NodeCheck(RingFolder.NodeFolder folder, Clock clock) {
+  private NodeCheck(RingFolder.NodeFolder folder, VerifiedRecords records, Clock clock) {
+    this.records = records;
     this.folder = folder;
     this.clock = clock;
   }
 
-  static Diagnosis of(RingFolder.NodeFolder folder, Clock clock) {
-    NodeCheck check = new NodeCheck(folder, clock);
+  static Diagnosis of(RingFolder.NodeFolder folder, VerifiedRecords records, Clock clock) {
+    NodeCheck check = new NodeCheck(folder, records, clock);
     check.look();
     return Diagnoses.group(folder.name(), check.parts);
   }
@@ -130,7 +133,7 @@ final class NodeCheck {
   }
 
   private void keys(NodeConfig config) {
-    try (NodeKeys keys = NodeKeys.open(config, clock)) {
+    try (NodeKeys keys = NodeKeys.open(config, records, clock)) {
       Ring ring = keys.ring();
       moved = Optional.of(Moves.applied(config, ring));
       if (ring.revokes(config.node())) {

@@ -13,6 +13,9 @@ import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.StateCache;
+import io.countersign.deploy.config.internal.VerifiedChain;
+import io.countersign.deploy.config.internal.VerifiedRecords;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
 import io.countersign.deploy.local.RingFolder;
@@ -33,8 +36,22 @@ record RequesterCheck(List<Diagnosis> parts, Assessment assessment) {
   /** Longer than the coordinator waits for a device or a validator. */
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
-  static RequesterCheck of(RingFolder folder, Clock clock) throws InterruptedException {
-    RequesterCheck found = ask(folder, clock);
+  /** Spares the checks from verifying copies of the records that the requester has verified. */
+  static VerifiedRecords knownRecords(RingFolder folder) {
+    try {
+      NodeKeys.Sources own = NodeConfigReader.readClient(folder.clientConfig()).sources();
+      Optional<VerifiedChain> cached =
+          new StateCache(folder.clientConfig(), own.recordFile(), own.recordPin(), Optional.empty())
+              .read();
+      return cached.isPresent() ? new VerifiedRecords(cached) : VerifiedRecords.OWN;
+    } catch (ConfigException noRequester) {
+      return VerifiedRecords.OWN;
+    }
+  }
+
+  static RequesterCheck of(RingFolder folder, VerifiedRecords records, Clock clock)
+      throws InterruptedException {
+    RequesterCheck found = ask(folder, records, clock);
     boolean answered = !found.assessment().margins().isEmpty();
     Optional<Finding> lost = answered ? Optional.empty() : RequesterFiles.finding(folder);
     if (lost.isEmpty()) {
@@ -47,12 +64,13 @@ record RequesterCheck(List<Diagnosis> parts, Assessment assessment) {
         new Assessment(List.of(), List.of(lost.get())));
   }
 
-  private static RequesterCheck ask(RingFolder folder, Clock clock) throws InterruptedException {
+  private static RequesterCheck ask(RingFolder folder, VerifiedRecords records, Clock clock)
+      throws InterruptedException {
     List<Diagnosis> parts = new ArrayList<>();
     try {
       if (folder.hasRequester()) {
         ClientConfig config = NodeConfigReader.readClient(folder.clientConfig());
-        try (NodeKeys keys = NodeKeys.open(config.sources(), clock)) {
+        try (NodeKeys keys = NodeKeys.open(config.sources(), records, clock)) {
           parts.add(
               Diagnoses.good(
                   "requester", config.requester() + "'s keys match the configuration record"));

@@ -1,7 +1,6 @@
 package io.countersign.deploy.config.internal;
 
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingState;
 import io.countersign.protocol.internal.io.FileAccess;
@@ -20,15 +19,16 @@ import java.util.zip.CRC32;
 import java.util.zip.CheckedInputStream;
 
 /**
- * A requester's cache of the verified {@link RingState}, so that it verifies each record once.
+ * A requester's or an approver's cache of the verified {@link RingState}, so that each record is
+ * verified once.
  *
- * <p>The file lies beside {@code client.conf}, and counts only if none but that file's owner can
- * write it: whoever can change it can also change the pin. Its first line names what it was made
- * from, with checksums against accidents. On any mismatch, all records are verified again. Safe for
- * concurrent use, also by several processes.
+ * <p>The file lies beside a trusted one, such as {@code client.conf} with its pin, and counts only
+ * if none but that file's owner can write it. Its first line names what it was made from, with
+ * checksums against accidents. On any mismatch, all records are verified again. Safe for concurrent
+ * use, also by several processes.
  */
 public final class StateCache {
-  private final Path clientConf;
+  private final Path trusted;
   private final Path file;
   private final RecordFiles records;
   private final Octets genesis;
@@ -37,9 +37,9 @@ public final class StateCache {
   /**
    * @param pinned the state to start from in place of record 0
    */
-  public StateCache(Path clientConf, Path firstRecord, Octets genesis, Optional<StateFile> pinned) {
-    this.clientConf = clientConf;
-    this.file = clientConf.toAbsolutePath().resolveSibling("state.cache");
+  public StateCache(Path trusted, Path firstRecord, Octets genesis, Optional<StateFile> pinned) {
+    this.trusted = trusted;
+    this.file = trusted.toAbsolutePath().resolveSibling("state.cache");
     this.records = new RecordFiles(firstRecord);
     this.genesis = genesis;
     this.pinned = pinned;
@@ -51,21 +51,28 @@ public final class StateCache {
    * @throws EvidenceException if a record that has to be verified is not valid
    */
   public Ring load() throws IOException {
-    Optional<Ring> cached = read();
-    Ring ring = cached.isPresent() ? cached.get() : start();
-    if (records.apply(ring, next -> {}) > 0 || cached.isEmpty()) {
-      boolean unused = write(ring);
+    return update().ring();
+  }
+
+  /** As {@link #load}, and returns the chain. */
+  public VerifiedChain update() throws IOException {
+    Optional<VerifiedChain> cached = read();
+    VerifiedChain chain = (cached.isPresent() ? cached.get() : start()).continuedBy(records);
+    if (cached.isEmpty() || chain.ring().sequence() > cached.get().ring().sequence()) {
+      boolean unused = write(chain);
     }
-    return ring;
+    return chain;
   }
 
-  private Ring start() throws IOException {
+  /** A chain from a pinned state equals no party's records, since their texts were never seen. */
+  private VerifiedChain start() throws IOException {
     return pinned.isPresent()
-        ? pinned.get().read(genesis)
-        : Ring.pinned(TextFile.line(records.file(0), Jws.MAX_CHARS), genesis);
+        ? new VerifiedChain(pinned.get().read(genesis), pinned.get().sha256())
+        : VerifiedChain.pinned(records.file(0), genesis);
   }
 
-  private Optional<Ring> read() {
+  /** Returns the cached chain, if it counts. Changes nothing. */
+  public Optional<VerifiedChain> read() {
     try {
       if (!Files.isRegularFile(file)
           || !isTrusted(file)
@@ -79,16 +86,17 @@ public final class StateCache {
       }
       String header = new String(content, 0, end, StandardCharsets.US_ASCII);
       byte[] state = Arrays.copyOfRange(content, Math.min(end + 1, content.length), content.length);
-      return header.equals(header(Long.parseLong(header.split(" ", 2)[0]), state))
-          ? Optional.of(RingState.decodeTrusted(state))
+      Octets texts = Octets.ofHex(header.substring(header.lastIndexOf(' ') + 1));
+      return header.equals(header(Long.parseLong(header.split(" ", 2)[0]), state, texts))
+          ? Optional.of(new VerifiedChain(RingState.decodeTrusted(state), texts))
           : Optional.empty();
-    } catch (IOException | NumberFormatException | EvidenceException unusable) {
+    } catch (IOException | IllegalArgumentException | EvidenceException unusable) {
       return Optional.empty();
     }
   }
 
   /** Returns false if it cannot be written. It is not synced: the checksum finds a torn file. */
-  private boolean write(Ring ring) {
+  private boolean write(VerifiedChain chain) {
     try {
       Path temporary =
           Files.createTempFile(
@@ -97,9 +105,11 @@ public final class StateCache {
         if (!isTrusted(temporary)) {
           return false;
         }
-        byte[] state = RingState.encode(ring);
+        byte[] state = RingState.encode(chain.ring());
         try (OutputStream out = Files.newOutputStream(temporary)) {
-          out.write(header(ring.sequence(), state).getBytes(StandardCharsets.US_ASCII));
+          out.write(
+              header(chain.ring().sequence(), state, chain.texts())
+                  .getBytes(StandardCharsets.US_ASCII));
           out.write('\n');
           out.write(state);
         }
@@ -115,11 +125,11 @@ public final class StateCache {
 
   private boolean isTrusted(Path path) throws IOException {
     return !Files.isSymbolicLink(path)
-        && Files.getOwner(path).equals(Files.getOwner(clientConf))
+        && Files.getOwner(path).equals(Files.getOwner(trusted))
         && FileAccess.writingByOthers(path).isEmpty();
   }
 
-  private String header(long sequence, byte[] state) throws IOException {
+  private String header(long sequence, byte[] state, Octets texts) throws IOException {
     return String.join(
         " ",
         Long.toString(sequence),
@@ -128,7 +138,8 @@ public final class StateCache {
         build(),
         recordChecksum(0),
         recordChecksum(sequence),
-        checksum(state));
+        checksum(state),
+        texts.hex());
   }
 
   private String recordChecksum(long sequence) throws IOException {
