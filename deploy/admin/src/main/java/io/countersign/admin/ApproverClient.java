@@ -64,7 +64,8 @@ public final class ApproverClient implements AutoCloseable {
    * @param card the name of the card's file, or a {@code pkcs11:} URI
    * @param pin the caller erases it afterwards
    * @param cache a directory for the verified records; keep it, so that no coordinator can present
-   *     an earlier state of the ring
+   *     an earlier state of the ring. If only this user can write it, its content is trusted as the
+   *     connection file is
    * @param listener receives notes and warnings, and is asked no question
    */
   public static ApproverClient open(

@@ -115,6 +115,7 @@ public record CardCheck(Proposer holder, String card, String approver) {
       CardConnection connection =
           new CardConnection(
               holder.connection(), holder.home().resolve("connections"), opened, line -> {});
+      connection.requireIntactRecords();
       try {
         connection.synchronize();
       } catch (ClientException e) {

@@ -89,7 +89,16 @@ public final class CardConnection {
     return cache.ring();
   }
 
-  /** Returns the verified records, from record 0. */
+  public synchronized boolean hasRecords() {
+    return cache.size() > 0;
+  }
+
+  /** Fails if a stored record has been damaged since it was verified. */
+  public synchronized void requireIntactRecords() {
+    cache.requireIntact();
+  }
+
+  /** Returns the records from record 0, and verifies them all, which takes time. */
   public synchronized List<String> records() {
     return cache.texts();
   }

@@ -129,7 +129,7 @@ public final class ApproverOptions {
     ApproverCard opened = unlock();
     try {
       CardConnection own = connect(file.get(), opened);
-      if (!own.records().isEmpty()) {
+      if (own.hasRecords()) {
         step.run(own.ring(), opened);
       }
       return Approver.over(own, opened);
