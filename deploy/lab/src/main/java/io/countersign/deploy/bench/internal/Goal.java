@@ -10,6 +10,7 @@ public enum Goal {
   VERIFY(Row.MOST, 0.5),
   STATUS(Row.MOST, 0.6),
   RECORDS(Row.MOST, 1.2),
+  RECORDS_CHECKED(Row.MOST, 1.3),
   HELP(Row.MOST, 0.5),
   BUILD(Row.MOST, 0.4),
   UP(Row.MOST, 0.3),

@@ -1,34 +1,38 @@
 package io.countersign.deploy.bench.internal;
 
 import io.countersign.deploy.bench.Row;
+import io.countersign.deploy.local.TrialCards;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
- * The times of {@code sign} and {@code status} on a ring with a long history, as ratios to those on
- * a ring with a short one. Both rings run at once, each in one process, and the commands take
- * turns.
+ * The times of daily commands on a ring with a long history, as ratios to those on a ring with a
+ * short one. Both rings run at once, each in one process, and the commands take turns.
  */
 public record HistoryComparison(
     Workspace workspace, Build build, Comparison.Settings settings, Consumer<String> progress) {
   private static final int FEW = 10;
   private static final int MANY = 1000;
 
-  /**
-   * Measures both commands, and leaves no ring running.
-   *
-   * @param young a stopped ring of the build, which gets the short history
-   */
-  public List<Row> measure(TrialRing young) throws IOException, InterruptedException {
+  /** Runs a command, and returns its seconds. */
+  private interface Timed<T> {
+    double on(T ring) throws IOException, InterruptedException;
+  }
+
+  /** Measures the commands, and leaves no ring running. */
+  public List<Row> measure() throws IOException, InterruptedException {
+    TrialRing young = new TrialRing(workspace, build);
     TrialRing old = new TrialRing(workspace, build);
     try {
+      young.create(settings.ringOptions());
       start(young, FEW);
       progress.accept("creating a second ring");
       old.create(settings.ringOptions()); // Only now are the first ring's ports taken.
       start(old, MANY);
-      return inTurns(young, old);
+      return compare(young, old);
     } finally {
       young.stop();
       old.stop();
@@ -42,24 +46,54 @@ public record HistoryComparison(
         String.format(Locale.ROOT, "up with %d records: %.2f s", records, ring.upInOneProcess()));
   }
 
-  private List<Row> inTurns(TrialRing young, TrialRing old)
+  private List<Row> compare(TrialRing young, TrialRing old)
+      throws IOException, InterruptedException {
+    List<Row> rows = new ArrayList<>();
+    rows.add(inTurns(Goal.RECORDS, "sign FILE", young, old, TrialRing::sign));
+    rows.add(inTurns(Goal.RECORDS, "status", young, old, TrialRing::status));
+    rows.add(
+        inTurns(
+            Goal.RECORDS_CHECKED,
+            "doctor",
+            young,
+            old,
+            ring -> ring.run(List.of("doctor")).seconds()));
+    progress.accept("handing both rings over to people");
+    TrialCards cards = new TrialCards(workspace.newDirectory("people").resolve("cards"));
+    TrialApprover few = TrialApprover.handOver(young, cards);
+    TrialApprover many = TrialApprover.handOver(old, cards);
+    rows.add(inTurns(Goal.RECORDS_CHECKED, "approve", few, many, TrialApprover::approve));
+    rows.add(inTurns(Goal.RECORDS_CHECKED, "inbox", few, many, person -> person.time("inbox")));
+    rows.add(
+        inTurns(Goal.RECORDS_CHECKED, "doctor --card", few, many, person -> person.time("doctor")));
+    return rows;
+  }
+
+  private <T> Row inTurns(Goal goal, String name, T young, T old, Timed<T> command)
       throws IOException, InterruptedException {
     Build few = new Build(FEW + " records", build.launcher());
     Build many = new Build(MANY + " records", build.launcher());
-    Samples sign = new Samples("s");
-    Samples status = new Samples("s");
-    old.sign(); // The nodes load their signing code.
-    young.sign();
+    // The nodes load their code, and the client verifies the records that are new to it.
+    progress.accept(
+        String.format(
+            Locale.ROOT,
+            "%s, first run: %.2f s with %s, %.2f s with %s",
+            name,
+            command.on(old),
+            many.label(),
+            command.on(young),
+            few.label()));
+    Samples samples = new Samples("s");
     for (int i = 0; i < settings.rounds() * settings.repeats(); i++) {
       for (Build turn : i % 2 == 0 ? List.of(many, few) : List.of(few, many)) {
-        TrialRing ring = turn.equals(few) ? young : old;
-        sign.add(turn, ring.sign());
-        status.add(turn, ring.status());
+        samples.add(turn, command.on(turn.equals(few) ? young : old));
       }
     }
-    String note = "; the client has seen the records before";
-    return List.of(
-        sign.row(Goal.RECORDS, "sign FILE with " + many.label(), many, few, note),
-        status.row(Goal.RECORDS, "status with " + many.label(), many, few, note));
+    return samples.row(
+        goal,
+        name + " with " + many.label(),
+        many,
+        few,
+        "; the client has seen the records before");
   }
 }

@@ -71,11 +71,28 @@ public final class TrialRing {
 
   /** Signs a new file, because {@code sign} would resume the request of an earlier one. */
   double sign() throws IOException, InterruptedException {
-    String name = "document-" + documents++;
-    Files.writeString(files.resolve(name), name + "\n");
+    String name = newDocument();
     double seconds = run(List.of("sign", name)).seconds();
     lastSigned = name;
     return seconds;
+  }
+
+  /** Requests a signature that must wait for people, and returns the request's id. */
+  String request() throws IOException, InterruptedException {
+    Workspace.Ended asked =
+        workspace.run(
+            build, folder, files, List.of("sign", newDocument(), "--wait=0", "--format=json"));
+    Matcher id = Pattern.compile("\"id\" ?: ?\"(\\p{XDigit}{64})\"").matcher(asked.output());
+    if (!id.find()) {
+      throw asked.failure();
+    }
+    return id.group(1);
+  }
+
+  private String newDocument() throws IOException {
+    String name = "document-" + documents++;
+    Files.writeString(files.resolve(name), name + "\n");
+    return name;
   }
 
   /** Verifies the last signature of the stopped ring, which first makes one if there is none. */
@@ -108,7 +125,7 @@ public final class TrialRing {
     return run(List.of("status")).seconds();
   }
 
-  private Workspace.Ended run(List<String> arguments) throws IOException, InterruptedException {
+  Workspace.Ended run(List<String> arguments) throws IOException, InterruptedException {
     return workspace.run(build, folder, files, arguments).successfully();
   }
 

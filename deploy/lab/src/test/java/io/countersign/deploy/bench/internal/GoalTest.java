@@ -16,6 +16,7 @@ class GoalTest {
     return switch (goal) {
       case ARITHMETIC -> "Arithmetic's share in a batch";
       case BATCH_TO_SINGLE -> "A batch's rate";
+      case RECORDS_CHECKED -> "`approve`, `inbox` and `doctor` in `records`";
       case PARTIAL -> "Partial signature";
       case PROOF -> "Making a proof";
       case PROOF_VERIFICATION -> "Verifying a proof";
