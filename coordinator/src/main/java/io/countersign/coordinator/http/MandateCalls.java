@@ -5,6 +5,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import io.countersign.coordinator.Admission;
 import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.GrantView;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
@@ -30,6 +31,9 @@ final class MandateCalls {
 
   /** The body of {@code POST /v1/requests/ID/end}. */
   record EndBody(String statement) {}
+
+  /** The answer of {@code GET /v1/requests/grants}. */
+  record GrantsBody(List<GrantView> grants, String tag) {}
 
   MandateCalls(Ring ring, Asker asker, ArchivedReplies archives) {
     this.archives = archives;
@@ -111,11 +115,16 @@ final class MandateCalls {
 
   CompletionStage<HttpResponse> grants(HttpRequest request, String requester) {
     String document = request.getUri().query().get("document").orElse("");
+    return grants(requester, document)
+        .thenApply(all -> Routes.ok(new GrantsBody(all, Preconditions.tag(all))));
+  }
+
+  CompletionStage<List<GrantView>> grants(String requester, String document) {
     return asker
         .ask(
             (ActorRef<CoordinatorCommand.Reply> replyTo) ->
                 new CoordinatorCommand.ListGrants(requester, document, replyTo))
-        .thenApply(Routes::ok);
+        .thenApply(reply -> ((CoordinatorCommand.Grants) reply).grants());
   }
 
   /** Adds the list of a long batch to the evidence of one of its entries. */
@@ -143,7 +152,7 @@ final class MandateCalls {
     return inJournal(id, requester).thenCompose(reply -> archives.orArchived(reply, requester));
   }
 
-  private CompletionStage<CoordinatorCommand.Reply> inJournal(Octets id, String requester) {
+  CompletionStage<CoordinatorCommand.Reply> inJournal(Octets id, String requester) {
     return asker.ask(
         (ActorRef<CoordinatorCommand.Reply> replyTo) ->
             new CoordinatorCommand.Show(id, requester, Duration.ZERO, replyTo));

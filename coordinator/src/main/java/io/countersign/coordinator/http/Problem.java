@@ -155,6 +155,10 @@ final class Problem extends RuntimeException {
     return of(409, "Ambiguous id", "ambiguous-id", detail);
   }
 
+  static Problem outdated(String code, String detail) {
+    return of(409, "Outdated", code, detail);
+  }
+
   static Problem tooLarge(String detail) {
     return of(413, "Too large", "too-large", detail);
   }

@@ -154,6 +154,11 @@ final class RecordRoutes {
                             () -> Problem.notYet("there is no record " + sequence + " yet")))));
   }
 
+  /** Tells whether a client that asks for the next record would get one. */
+  CompletionStage<Boolean> hasAfter(long sequence) {
+    return applied(sequence + 1, MOST_POLLS).thenApply(Optional::isPresent);
+  }
+
   /**
    * Waits for a record that is stored and not yet applied. The other nodes are sent it first, and a
    * client that has learnt of it from one of them must not be told that there is none.

@@ -43,7 +43,8 @@ final class RequestRoutes {
       Asker asker,
       BodyReader bodies,
       EvidenceRoutes evidence,
-      HistoryRoutes history) {
+      HistoryRoutes history,
+      RecordRoutes records) {
     this.setup = setup;
     this.asker = asker;
     this.bodies = bodies;
@@ -52,7 +53,8 @@ final class RequestRoutes {
     ArchivedReplies archives = new ArchivedReplies(setup, history.history(), history.disk());
     this.mandates = new MandateCalls(setup.ring(), asker, archives);
     this.lookup = new RequestLookup(asker, archives);
-    this.submissions = new Submissions(setup, lookup, mandates);
+    this.submissions =
+        new Submissions(setup, lookup, mandates, new Preconditions(records, mandates));
   }
 
   RequestLookup lookup() {

@@ -124,7 +124,7 @@ final class Routes {
     this.records = new RecordRoutes(setup, asker, bodies, disk);
     EvidenceRoutes evidence = new EvidenceRoutes(setup.records(), disk);
     HistoryRoutes history = new HistoryRoutes(setup, asker, RequestHistory.get(system), disk);
-    this.requests = new RequestRoutes(setup, asker, bodies, evidence, history);
+    this.requests = new RequestRoutes(setup, asker, bodies, evidence, history, records);
     this.jobs = new JobRoutes(setup, asker, bodies, requests, records);
     this.calls = new AgentCalls(setup, System::nanoTime, CardUses.get(system));
     calls.callers().keepIn(new LastUses(CaService.get(system), ring, setup.clock()));

@@ -33,13 +33,16 @@ final class Submissions {
   private final ArchivedReplies archives;
   private final MandateCalls mandates;
   private final RequestLookup lookup;
+  private final Preconditions preconditions;
 
-  Submissions(HttpSetup setup, RequestLookup lookup, MandateCalls mandates) {
+  Submissions(
+      HttpSetup setup, RequestLookup lookup, MandateCalls mandates, Preconditions preconditions) {
     this.setup = setup;
     this.asker = lookup.asker();
     this.archives = lookup.archives();
     this.mandates = mandates;
     this.lookup = lookup;
+    this.preconditions = preconditions;
   }
 
   /** Submits a request without waiting for it. */
@@ -55,6 +58,14 @@ final class Submissions {
    * @param visible tells whether the caller may see a request of its requester
    */
   CompletionStage<Submitted> ifAdmitted(
+      SubmitBody body,
+      String requester,
+      Predicate<SignedRequest> visible,
+      Function<SignedRequest, CompletionStage<Submitted>> submit) {
+    return preconditions.ifRecord(body, () -> admit(body, requester, visible, submit));
+  }
+
+  private CompletionStage<Submitted> admit(
       SubmitBody body,
       String requester,
       Predicate<SignedRequest> visible,
@@ -118,7 +129,7 @@ final class Submissions {
             why ->
                 why.isPresent()
                     ? knownOrRefused(signed, why.get())
-                    : submit(signed, body, waitFor));
+                    : preconditions.ifGrants(signed, body, () -> submit(signed, body, waitFor)));
   }
 
   /**

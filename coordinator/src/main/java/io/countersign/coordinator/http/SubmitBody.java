@@ -27,6 +27,8 @@ final class SubmitBody {
   private List<String> approvals = List.of();
   private Optional<Octets> mandate = Optional.empty();
   private OptionalInt slot = OptionalInt.empty();
+  private OptionalInt ifRecord = OptionalInt.empty();
+  private Optional<String> ifGrants = Optional.empty();
 
   @JsonCreator
   SubmitBody(@JsonProperty("request") String request) {
@@ -49,6 +51,19 @@ final class SubmitBody {
   @JsonProperty("slot")
   void setSlot(int slot) {
     this.slot = OptionalInt.of(slot);
+  }
+
+  @JsonProperty("ifRecord")
+  void setIfRecord(int sequence) {
+    if (sequence < 0) {
+      throw new IllegalArgumentException("ifRecord must be the number of a record");
+    }
+    this.ifRecord = OptionalInt.of(sequence);
+  }
+
+  @JsonProperty("ifGrants")
+  void setIfGrants(String tag) {
+    this.ifGrants = Optional.of(tag);
   }
 
   @JsonProperty("approvals")
@@ -84,6 +99,14 @@ final class SubmitBody {
 
   OptionalInt slot() {
     return slot;
+  }
+
+  OptionalInt ifRecord() {
+    return ifRecord;
+  }
+
+  Optional<String> ifGrants() {
+    return ifGrants;
   }
 
   String request() {

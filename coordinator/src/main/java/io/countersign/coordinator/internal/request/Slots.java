@@ -82,7 +82,7 @@ public final class Slots {
   }
 
   /** Returns what a device binds a grant's slot to. The journal stores this text. */
-  private static String document(SigningRequest use) {
+  public static String document(SigningRequest use) {
     return String.join(":", use.purpose(), use.alg(), use.digest());
   }
 }
