@@ -12,7 +12,6 @@ import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.protocol.evidence.FileSubject;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.policy.SigningRule;
@@ -103,11 +102,7 @@ public final class CountersignClient implements AutoCloseable {
       throws IOException, InterruptedException {
     try (InputStream document = Files.newInputStream(file)) {
       return sign(
-          key,
-          String.valueOf(file.getFileName()),
-          document,
-          KeyType.of(verificationKey(key)).defaultAlgorithm(),
-          wait);
+          key, String.valueOf(file.getFileName()), document, typeOf(key).defaultAlgorithm(), wait);
     }
   }
 
@@ -122,10 +117,27 @@ public final class CountersignClient implements AutoCloseable {
   public SigningResult sign(
       String key, String name, InputStream document, SignatureAlgorithm algorithm, Duration wait)
       throws IOException, InterruptedException {
-    access.refresh();
-    Ring.KeySet keySet = access.keySet(key);
+    KeyType unused = typeOf(key); // An unknown key fails before the document is read.
     DocumentDigests read = DocumentDigests.read(document, RawSubject.hashes(algorithm));
-    String purpose = SigningRule.purposeFor(keySet.record(), read.content());
+    return access.refreshAndSign(
+        key,
+        () -> toBeSigned(key, name, algorithm, read),
+        SigningOptions.DEFAULT,
+        wait,
+        seen -> {});
+  }
+
+  /** A key keeps its type, so only an unknown key needs newer records. */
+  private KeyType typeOf(String key) throws IOException, InterruptedException {
+    if (access.ring().key(key).isEmpty()) {
+      access.refresh();
+    }
+    return KeyType.of(access.keySet(key));
+  }
+
+  private ToBeSigned toBeSigned(
+      String key, String name, SignatureAlgorithm algorithm, DocumentDigests read) {
+    String purpose = SigningRule.purposeFor(access.keySet(key).record(), read.content());
     ToBeSigned bytes =
         new ToBeSigned(
             name,
@@ -135,8 +147,7 @@ public final class CountersignClient implements AutoCloseable {
             read.under(algorithm.hashAlgorithm()),
             read.content());
     Optional<FileSubject> subject = RawSubject.of(name, algorithm, read.size(), read.digests());
-    return access.sign(
-        key, subject.map(bytes::withSubject).orElse(bytes), SigningOptions.DEFAULT, wait);
+    return subject.map(bytes::withSubject).orElse(bytes);
   }
 
   /**
@@ -145,8 +156,7 @@ public final class CountersignClient implements AutoCloseable {
   public SigningResult sign(
       String key, ToBeSigned toBeSigned, SigningOptions options, Duration wait)
       throws IOException, InterruptedException {
-    access.refresh();
-    return access.sign(key, toBeSigned, options, wait);
+    return access.refreshAndSign(key, () -> toBeSigned, options, wait, seen -> {});
   }
 
   /**

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.MayLack;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Asks for, lists, chooses and ends a requester's grants. */
 public final class Grants {
@@ -114,7 +116,27 @@ public final class Grants {
     }
   }
 
-  private record Listing(List<Listed> grants) {}
+  /**
+   * @param tag absent if the coordinator takes no conditions
+   */
+  @MayLack("tag")
+  record Listing(List<Listed> grants, @Nullable String tag) {
+    /** Chooses for a document that no grant holds, whichever one this list was made for. */
+    Optional<Listed> chooseAgain(String wanted, SigningRequest request, Instant now) {
+      List<Listed> named = named(wanted);
+      if (!wanted.equals(ANY) && named.size() != 1) {
+        return Optional.empty();
+      }
+      return named.stream()
+          .filter(grant -> grant.used() < grant.count() && grant.objection(request, now).isEmpty())
+          .findFirst();
+    }
+
+    private List<Listed> named(String wanted) {
+      String id = wanted.equals(ANY) ? "" : digits(wanted);
+      return grants.stream().filter(grant -> grant.id().startsWith(id)).toList();
+    }
+  }
 
   private record Sent(String request) {}
 
@@ -165,15 +187,13 @@ public final class Grants {
 
   /** Returns the grants that have not ended; those that end first come first. */
   public static List<Listed> list(Coordinators coordinators) throws InterruptedException {
-    return list(coordinators, "");
+    return list(coordinators, "").grants();
   }
 
-  private static List<Listed> list(Coordinators coordinators, String query)
-      throws InterruptedException {
+  private static Listing list(Coordinators coordinators, String query) throws InterruptedException {
     try {
       return Json.readIgnoringUnknown(
-              "api", coordinators.get(PATH + "grants" + query, Duration.ZERO), Listing.class)
-          .grants();
+          "api", coordinators.get(PATH + "grants" + query, Duration.ZERO), Listing.class);
     } catch (ClientException e) {
       throw e.code().equals("not-found")
           ? MandateSupport.refusal("grants need a newer Countersign on the coordinator: upgrade it")
@@ -211,16 +231,21 @@ public final class Grants {
    * @throws ClientException with the reason, if there is none
    */
   static Listed choose(
-      Coordinators coordinators, String wanted, SigningRequest request, Instant now)
+      Coordinators coordinators,
+      String wanted,
+      SigningRequest request,
+      Instant now,
+      Consumer<Listing> seen)
       throws InterruptedException {
     String id = wanted.equals(ANY) ? "" : digits(wanted);
     String document = String.join(":", request.purpose(), request.alg(), request.digest());
-    List<Listed> open = list(coordinators, "?document=" + document);
+    Listing listing = list(coordinators, "?document=" + document);
+    seen.accept(listing);
+    List<Listed> named = listing.named(wanted);
     if (id.isEmpty()) {
       return best(
-          open.stream().filter(grant -> grant.key().equals(request.key())).toList(), request, now);
+          named.stream().filter(grant -> grant.key().equals(request.key())).toList(), request, now);
     }
-    List<Listed> named = open.stream().filter(grant -> grant.id().startsWith(id)).toList();
     if (named.size() == 1) {
       return best(named, request, now);
     }

@@ -26,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A requester's access to a ring: its verified configuration, the coordinators' API, and the
@@ -44,6 +46,8 @@ public final class RingAccess implements AutoCloseable {
   private final Coordinators coordinators;
   private final PendingRequests pending;
   private final Subjects subjects;
+  private final Conditions conditions;
+  private volatile boolean wasConfirmed;
 
   /**
    * @param directory the requester's directory
@@ -65,6 +69,7 @@ public final class RingAccess implements AutoCloseable {
     connect =
         (name, address) -> new CoordinatorConnection(name, address, ring, tls, records, clock);
     coordinators = new Coordinators(connections(addresses));
+    conditions = new Conditions(coordinators);
     subjects = new Subjects(ring, coordinators);
     pending =
         new PendingRequests(directory.resolve("requests"), ring, requester, identity, clock)
@@ -91,6 +96,7 @@ public final class RingAccess implements AutoCloseable {
     this.identity = identity;
     this.connect = connect;
     coordinators = new Coordinators(connections(addresses));
+    conditions = new Conditions(coordinators);
     subjects = new Subjects(ring, coordinators);
     pending =
         new PendingRequests(directory.resolve("requests"), ring, requester, identity, job, clock)
@@ -166,7 +172,7 @@ public final class RingAccess implements AutoCloseable {
   }
 
   public Submitter submitter() {
-    return new Submitter(coordinators, pending, clock);
+    return new Submitter(coordinators, pending, clock, conditions, Map.of());
   }
 
   /** Applies newer configuration records, which may have added, changed or deleted a key. */
@@ -188,6 +194,7 @@ public final class RingAccess implements AutoCloseable {
       if (e.status() != NOT_FOUND && !e.transientFailure()) {
         throw e;
       }
+      wasConfirmed = e.status() == NOT_FOUND;
       return e.status() == NOT_FOUND;
     } catch (EvidenceException e) {
       throw new IOException("a configuration record is not valid: " + e.getMessage(), e);
@@ -252,6 +259,52 @@ public final class RingAccess implements AutoCloseable {
     return SigningOperation.of(submitter(), spec(key, toBeSigned, options), options.grant())
         .run(wait, seen -> {})
         .result();
+  }
+
+  /**
+   * As {@link #refresh} and then {@link #sign}, usually in one call to the coordinator.
+   *
+   * @param item is asked again if the records have changed
+   * @param seen receives each state that polling finds
+   */
+  public SigningResult refreshAndSign(
+      String key,
+      Supplier<ToBeSigned> item,
+      SigningOptions options,
+      Duration wait,
+      Consumer<Answer> seen)
+      throws IOException, InterruptedException {
+    long known = ring.sequence();
+    if (wasConfirmed && conditions.areTaken(ring.formatVersion())) {
+      try {
+        // Another process may have stored a newer record, and a request that rests on it.
+        records.apply(ring, stored -> {});
+        Submitter conditional =
+            new Submitter(
+                coordinators, pending, clock, conditions, Map.of("ifRecord", ring.sequence()));
+        return SigningOperation.of(conditional, spec(key, item.get(), options), options.grant())
+            .run(wait, seen)
+            .result();
+      } catch (ClientException e) {
+        if (e.transientFailure()
+            || !(conditions.failed("outdated-record", e) || findsRecordAfter(known))) {
+          throw e;
+        }
+      } catch (IllegalArgumentException | EvidenceException e) {
+        if (!findsRecordAfter(known)) {
+          throw e;
+        }
+      }
+    }
+    refresh();
+    return SigningOperation.of(submitter(), spec(key, item.get(), options), options.grant())
+        .run(wait, seen)
+        .result();
+  }
+
+  private boolean findsRecordAfter(long known) throws IOException, InterruptedException {
+    refresh();
+    return ring.sequence() > known;
   }
 
   /** Returns a signer that waits this long for each signature. */

@@ -6,6 +6,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -18,8 +19,24 @@ public final class Submitter {
   private final Coordinators coordinators;
   private final PendingRequests pending;
   private final Clock clock;
+  private final Conditions conditions;
+  private final Map<String, Object> fieldsOfRun;
 
   public Submitter(Coordinators coordinators, PendingRequests pending, Clock clock) {
+    this(coordinators, pending, clock, new Conditions(coordinators), Map.of());
+  }
+
+  /**
+   * @param fieldsOfRun further fields of each submission that {@link #run} makes
+   */
+  Submitter(
+      Coordinators coordinators,
+      PendingRequests pending,
+      Clock clock,
+      Conditions conditions,
+      Map<String, Object> fieldsOfRun) {
+    this.conditions = conditions;
+    this.fieldsOfRun = fieldsOfRun;
     this.pending = pending;
     this.coordinators = coordinators;
     this.clock = clock;
@@ -40,15 +57,48 @@ public final class Submitter {
       Consumer<Answer> seen)
       throws InterruptedException {
     if (grant.isEmpty()) {
-      return send(request, content, Map.of(), wait, seen);
+      return send(request, content, fieldsOfRun, wait, seen);
+    }
+    Grants.Listing last = conditions.grants();
+    if (last != null && last.tag() != null) {
+      Optional<Grants.Listed> again =
+          last.chooseAgain(grant.get(), request.request(), clock.instant());
+      try {
+        if (again.isPresent()) {
+          return sendUse(again.get(), request, content, Map.of("ifGrants", last.tag()), wait, seen);
+        }
+      } catch (ClientException e) {
+        if (!conditions.failed("outdated-grants", e)) {
+          throw e;
+        }
+      }
     }
     Grants.Listed chosen =
         new RequestPoller<>(new Calls(coordinators, Map.of()), clock, seen)
             .prepare(
-                () -> Grants.choose(coordinators, grant.get(), request.request(), clock.instant()),
+                () ->
+                    Grants.choose(
+                        coordinators,
+                        grant.get(),
+                        request.request(),
+                        clock.instant(),
+                        conditions::remember),
                 wait);
-    SignedRequest use = pending.sign(Grants.use(chosen, request.request()));
-    return send(use, content, Map.of("mandate", chosen.id()), wait, seen);
+    return sendUse(chosen, request, content, Map.of(), wait, seen);
+  }
+
+  private Answer sendUse(
+      Grants.Listed grant,
+      SignedRequest request,
+      Optional<Octets> content,
+      Map<String, Object> condition,
+      Duration wait,
+      Consumer<Answer> seen)
+      throws InterruptedException {
+    Map<String, Object> fields = new HashMap<>(fieldsOfRun);
+    fields.putAll(condition);
+    fields.put("mandate", grant.id());
+    return send(pending.sign(Grants.use(grant, request.request())), content, fields, wait, seen);
   }
 
   /** As {@link #run}, with further fields of the submission. */

@@ -2,9 +2,9 @@ package io.countersign.client.internal.tool;
 
 import io.countersign.client.RequestStatus;
 import io.countersign.client.SigningResult;
-import io.countersign.client.ToBeSigned;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.time.internal.Durations;
 import java.security.SignatureException;
 import java.time.Duration;
@@ -13,14 +13,17 @@ import java.util.function.Consumer;
 /** Tells the operator of a tool what one request waits for, and how it ends. */
 final class RequestReport {
   private final String key;
-  private final ToBeSigned toBeSigned;
+  private final SignatureAlgorithm algorithm;
+  private final Octets digest;
   private final Consumer<String> operator;
   private String last = "";
   private String open = "";
 
-  RequestReport(String key, ToBeSigned toBeSigned, Consumer<String> operator) {
+  RequestReport(
+      String key, SignatureAlgorithm algorithm, Octets digest, Consumer<String> operator) {
     this.key = key;
-    this.toBeSigned = toBeSigned;
+    this.algorithm = algorithm;
+    this.digest = digest;
     this.operator = operator;
   }
 
@@ -35,11 +38,7 @@ final class RequestReport {
       operator.accept(
           safe(
               "request %s is pending: key %s, %s digest %s"
-                  .formatted(
-                      status.id(),
-                      key,
-                      toBeSigned.algorithm().hashAlgorithm(),
-                      toBeSigned.digest().hex())));
+                  .formatted(status.id(), key, algorithm.hashAlgorithm(), digest.hex())));
     }
     last = status.missing();
     operator.accept(safe("request " + status.id() + " waits: " + last));

@@ -5,9 +5,7 @@ import io.countersign.client.RequestStatus;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.SigningResult;
 import io.countersign.client.ToBeSigned;
-import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.RingAccess;
-import io.countersign.client.internal.SigningOperation;
 import io.countersign.client.internal.formats.ApkSigning;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
@@ -125,12 +123,11 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
   @Override
   public Octets sign(ToolKey key, Message message) throws SignatureException {
     try {
-      access.refresh();
-      ToBeSigned toBeSigned = toBeSigned(key, message);
       message.content().flatMap(ApkSigning::describe).ifPresent(operator);
-      RequestReport report = new RequestReport(key.name(), toBeSigned, operator);
+      RequestReport report =
+          new RequestReport(key.name(), message.algorithm(), message.digest(), operator);
       try {
-        return report.signature(request(key, toBeSigned, report::pending), settings.timeout());
+        return report.signature(request(key, message, report::pending), settings.timeout());
       } catch (InterruptedException e) {
         report.abandoned();
         throw e;
@@ -143,13 +140,13 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
     }
   }
 
-  private ToBeSigned toBeSigned(ToolKey key, Message message) throws SignatureException {
+  private ToBeSigned toBeSigned(ToolKey key, Message message) {
     Ring.KeySet current = access.keySet(key.name());
     if (!current.verificationKey().equals(key.publicKey())) {
-      throw new SignatureException("key " + key.name() + " has been replaced: start again");
+      throw new IllegalArgumentException("key " + key.name() + " has been replaced: start again");
     }
     if (message.content().isEmpty() && !current.record().purposes().contains(Purposes.DOCUMENT)) {
-      throw new SignatureException(
+      throw new IllegalArgumentException(
           "key %s signs only content that its devices can read, and the tool gave a digest or over 1 MiB: use a key of purpose document"
               .formatted(key.name()));
     }
@@ -163,15 +160,16 @@ public final class RingSigner implements ToolSigner, AutoCloseable {
   }
 
   /** An unfinished request is stored, so that signing the same bytes again resumes it. */
-  private SigningResult request(ToolKey key, ToBeSigned toBeSigned, Consumer<RequestStatus> seen)
+  private SigningResult request(ToolKey key, Message message, Consumer<RequestStatus> seen)
       throws IOException, InterruptedException {
     SigningOptions options =
         settings.grant().map(SigningOptions.DEFAULT::withGrant).orElse(SigningOptions.DEFAULT);
-    PendingRequests.Spec spec =
-        access.spec(key.name(), toBeSigned, options.withNote(settings.note()));
-    return SigningOperation.of(access.submitter(), spec, options.grant())
-        .run(settings.timeout(), answer -> seen.accept(answer.status()))
-        .result();
+    return access.refreshAndSign(
+        key.name(),
+        () -> toBeSigned(key, message),
+        options.withNote(settings.note()),
+        settings.timeout(),
+        answer -> seen.accept(answer.status()));
   }
 
   /** Erases the requester's identity key from memory. */

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.client.RequestStatus;
 import io.countersign.client.SigningResult;
-import io.countersign.client.ToBeSigned;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.security.SignatureException;
@@ -20,10 +19,7 @@ class RequestReportTest {
 
   private final List<String> lines = new ArrayList<>();
   private final RequestReport report =
-      new RequestReport(
-          "main",
-          ToBeSigned.ofDigest("x", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, DIGEST),
-          lines::add);
+      new RequestReport("main", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, DIGEST, lines::add);
 
   private static RequestStatus collecting(String missing) {
     return new RequestStatus("12ab", "collecting", missing, "", true);
