@@ -5,6 +5,7 @@
 # FULL=1 installs on every host, keeps all defaults, puts the sites far apart, cuts one off, and keeps requests open across each change.
 # `three-sites.sh short` ends after the first signature and one long cut.
 # `three-sites.sh --no-dealer [short]` does the same with a ring that has no dealer.
+# `three-sites.sh distance` ends after it has timed signatures with the sites side by side and far apart.
 # Needs root, and `mvn -Pdist -DskipTests package`.
 # shellcheck source=../library/sites.sh
 . "$(dirname "$0")/../library/sites.sh"
@@ -113,6 +114,11 @@ if is_full; then
 else
   install_once fra ams par ada ben cy dee
   ceremony '--bits 2048'
+fi
+if [ "${1:-}" = distance ]; then
+  await_up fra ams par
+  measure_signature 3
+  exit
 fi
 first_signature
 check_count

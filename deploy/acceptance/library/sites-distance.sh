@@ -38,11 +38,30 @@ require_calm() {
   say "requests that went on without a slow device: $(grep -c "$hedged" "$work/journal" || true)"
 }
 
+prepare_signer() {
+  tar -C "$root/deploy/target/test-classes" -c io/countersign/deploy/sites | on user@ada 'tar -x'
+  approve_ahead grant 'countersign request grant --count 10000 --valid-for 2h'
+}
+# report_signature NEAR FAR ROUND_TRIPS
+report_signature() {
+  say "a signature: $1 ms side by side, $2 ms far apart: $(ratio "$2" $(($1 + $3 * round_trip_ms))) times the first plus $3 round trips"
+}
+# measure_signature ROUND_TRIPS: the first figure of measure_distance alone.
+measure_signature() {
+  local near far
+  prepare_signer
+  ! is_full || host_near fra ams par ada
+  sign_steadily 100 >/dev/null
+  near=$(signature_ms)
+  host_far fra ams par ada
+  far=$(signature_ms)
+  report_signature "$near" "$far" "$1"
+}
+
 # measure_distance ROUND_TRIPS: begins and ends with the sites far apart. The protocol needs that many round trips for a signature.
 measure_distance() {
   local since near far near_batch
-  tar -C "$root/deploy/target/test-classes" -c io/countersign/deploy/sites | on user@ada 'tar -x'
-  approve_ahead grant 'countersign request grant --count 10000 --valid-for 2h'
+  prepare_signer
   host_near fra ams par ada
   time_batch warm-up
   near=$(signature_ms)
@@ -52,7 +71,7 @@ measure_distance() {
   since=$EPOCHSECONDS
   far=$(signature_ms)
   time_batch far
-  say "a signature: $near ms side by side, $far ms far apart: $(ratio "$far" $((near + $1 * round_trip_ms))) times the first plus $1 round trips"
+  report_signature "$near" "$far" "$1"
   say "a batch of $batch_size: $near_batch ms side by side, $batch_ms ms far apart: $(ratio "$near_batch" "$batch_ms") of the rate"
   # Longer than a device waits for heartbeats.
   until [ $((EPOCHSECONDS - since)) -ge 90 ]; do sleep 1; done
