@@ -13,6 +13,9 @@ public final class MemoryRecords implements RecordTaker.Keeper {
   private final Map<Long, String> texts = new ConcurrentHashMap<>();
   private volatile boolean full;
 
+  /** The records that another coordinator has stored. */
+  public final Map<Long, String> shared = new ConcurrentHashMap<>();
+
   /** Counts the calls of {@link #text}. */
   public final AtomicInteger reads = new AtomicInteger();
 
@@ -33,6 +36,11 @@ public final class MemoryRecords implements RecordTaker.Keeper {
       throw new IOException("No space left on device");
     }
     texts.put(next.sequence(), next.text());
+  }
+
+  @Override
+  public Optional<String> waiting(long sequence) {
+    return Optional.ofNullable(shared.get(sequence));
   }
 
   @Override

@@ -32,6 +32,7 @@ import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.device.internal.log.CertificateCopies;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.internal.node.RecordBacklog;
+import io.countersign.protocol.internal.node.RecordRange;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.internal.x509.CopyMessage;
 import io.countersign.protocol.log.LogEntry;
@@ -226,9 +227,11 @@ public final class SigningDevice {
       return Behaviors.same();
     }
     if (asked.message() instanceof DeviceProtocol.AskRecord ask) {
-      compute.execute(
-          () -> front.tell(new DeviceFront.Answer(asked.from(), storedRecord(ask.sequence()))));
-      return Behaviors.same();
+      return answerFromRecords(asked.from(), ask.sequence(), /* range= */ false);
+    }
+    if (DeviceProtocol.enclosed(asked.message(), RecordRange.class).orElse(null)
+        instanceof RecordRange.AskRecords ask) {
+      return answerFromRecords(asked.from(), ask.first(), /* range= */ true);
     }
     CopyMessage copying = DeviceProtocol.enclosed(asked.message(), CopyMessage.class).orElse(null);
     if (copying instanceof CopyMessage.KeepCopies keep) {
@@ -270,14 +273,23 @@ public final class SigningDevice {
         .execute(() -> front.tell(new DeviceFront.Answer(to, DeviceProtocol.enclose(work.get()))));
   }
 
-  /** Reads a record that this device has applied. It blocks, and may run on any thread. */
-  private DeviceProtocol storedRecord(long sequence) {
+  private Behavior<CoreMessage> answerFromRecords(String to, long first, boolean range) {
+    compute.execute(() -> front.tell(new DeviceFront.Answer(to, storedRecords(first, range))));
+    return Behaviors.same();
+  }
+
+  /** Reads records that this device has applied. It blocks, and may run on any thread. */
+  private DeviceProtocol storedRecords(long sequence, boolean range) {
     String problem = "has no record " + sequence;
+    long current = setup.ring().sequence();
     try {
-      if (sequence >= 1 && sequence <= setup.ring().sequence()) {
-        Optional<String> text = setup.records().text(sequence);
-        if (text.isPresent()) {
-          return new DeviceProtocol.NextRecord(text.get());
+      if (sequence >= 1 && sequence <= current) {
+        List<String> texts =
+            RecordRange.read(setup.records(), sequence, range ? current : sequence);
+        if (!texts.isEmpty()) {
+          return range
+              ? new DeviceProtocol.NextRecords(sequence, texts)
+              : new DeviceProtocol.NextRecord(texts.get(0));
         }
       }
     } catch (IOException | EvidenceException e) {

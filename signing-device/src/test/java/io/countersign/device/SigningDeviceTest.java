@@ -13,6 +13,7 @@ import io.countersign.device.internal.core.Job;
 import io.countersign.device.internal.guard.BuildGate;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.InboundBudget;
+import io.countersign.protocol.internal.node.RecordRange;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.thresholdrsa.CombineResult;
@@ -262,7 +263,12 @@ class SigningDeviceTest {
 
     tell(1, new DeviceProtocol.AskRecord(ring.sequence()));
     assertThat(coordinator.receive(DeviceProtocol.NextRecord.class).record()).isEqualTo(record);
+    tell(1, DeviceProtocol.enclose(new RecordRange.AskRecords(ring.sequence())));
+    assertThat(coordinator.receive(DeviceProtocol.NextRecords.class).records())
+        .containsExactly(record);
     for (long other : List.of(-1L, 0L, ring.sequence() + 1)) {
+      tell(1, DeviceProtocol.enclose(new RecordRange.AskRecords(other)));
+      assertThat(coordinator.receive(Refused.class).refusal().detail()).contains("has no record");
       tell(1, new DeviceProtocol.AskRecord(other));
       assertThat(coordinator.receive(Refused.class).refusal().detail()).contains("has no record");
     }

@@ -11,7 +11,10 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
@@ -24,6 +27,9 @@ public final class SharedRecords implements RecordTaker.Keeper {
 
   private final Database database;
   private final RecordTaker.Keeper own;
+
+  /** The later records that the last {@link #exchange} found, by number. */
+  private volatile Map<Long, String> later = Map.of();
 
   /**
    * @param own this coordinator's local store
@@ -38,12 +44,18 @@ public final class SharedRecords implements RecordTaker.Keeper {
    */
   @Override
   public void keep(Ring.Next next) throws IOException {
+    if (!next.text().equals(later.get(next.sequence()))) {
+      share(next);
+    }
+    own.keep(next);
+  }
+
+  private void share(Ring.Next next) throws IOException {
     try (Connection session = database.connect(ANSWER)) {
       tell(session, next.sequence(), next.text(), next::isSame);
     } catch (SQLException e) {
       throw new IOException("the database of the coordinators: " + e.getMessage(), e);
     }
-    own.keep(next);
   }
 
   private static void tell(Connection session, long sequence, String text, Predicate<String> isSame)
@@ -55,7 +67,7 @@ public final class SharedRecords implements RecordTaker.Keeper {
       insert.setString(2, text);
       insert.executeUpdate();
     }
-    if (!isSame.test(after(session, sequence - 1).get(0))) {
+    if (between(session, sequence, sequence).values().stream().noneMatch(isSame)) {
       throw new IOException("the other coordinators have another record of number " + sequence);
     }
   }
@@ -63,6 +75,11 @@ public final class SharedRecords implements RecordTaker.Keeper {
   @Override
   public Optional<String> text(long sequence) throws IOException {
     return own.text(sequence);
+  }
+
+  @Override
+  public Optional<String> waiting(long sequence) {
+    return Optional.ofNullable(later.get(sequence));
   }
 
   /**
@@ -81,7 +98,9 @@ public final class SharedRecords implements RecordTaker.Keeper {
           tell(session, n, text.get(), other -> RecordTexts.same(text.get(), other));
         }
       }
-      return after(session, sequence);
+      Map<Long, String> found = between(session, sequence + 1, Long.MAX_VALUE);
+      later = found;
+      return new ArrayList<>(found.values());
     }
   }
 
@@ -93,15 +112,17 @@ public final class SharedRecords implements RecordTaker.Keeper {
     }
   }
 
-  private static List<String> after(Connection session, long sequence) throws SQLException {
+  private static SortedMap<Long, String> between(Connection session, long first, long last)
+      throws SQLException {
     try (PreparedStatement select =
         session.prepareStatement(
-            "SELECT record FROM countersign_record WHERE sequence > ? ORDER BY sequence")) {
-      select.setLong(1, sequence);
-      List<String> records = new ArrayList<>();
+            "SELECT sequence, record FROM countersign_record WHERE sequence BETWEEN ? AND ?")) {
+      select.setLong(1, first);
+      select.setLong(2, last);
+      SortedMap<Long, String> records = new TreeMap<>();
       try (ResultSet rows = select.executeQuery()) {
         while (rows.next()) {
-          records.add(rows.getString(1));
+          records.put(rows.getLong(1), rows.getString(2));
         }
       }
       return records;

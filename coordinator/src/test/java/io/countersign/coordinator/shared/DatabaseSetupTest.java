@@ -323,5 +323,12 @@ class DatabaseSetupTest {
         .hasMessageContaining("another record of number 1");
     assertThat(kept).hasSize(2).doesNotHaveDuplicates();
     assertThat(records.exchange(0)).containsExactly(kept.get(0));
+    assertThat(records.waiting(1)).contains(kept.get(0));
+    assertThatThrownBy(() -> records.keep(ring.next(made.sign(rival).text())))
+        .hasMessageContaining("another record of number 1");
+    records.keep(ring.next(kept.get(0)));
+    assertThat(kept).hasSize(3);
+    assertThat(records.exchange(1)).isEmpty();
+    assertThat(records.waiting(1)).isEmpty();
   }
 }

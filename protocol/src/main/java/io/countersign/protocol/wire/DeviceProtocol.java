@@ -377,7 +377,7 @@ public sealed interface DeviceProtocol extends WireMessage
 
   /**
    * Consecutive configuration records, each to be applied like a {@link NextRecord}. Sent only to a
-   * node that is behind and announces format version 4.
+   * node that is behind and announces format version 4, or to a coordinator that asked for them.
    *
    * @param first the sequence number of the first
    */

@@ -51,6 +51,11 @@ public final class RecordTaker {
     default Optional<String> text(long sequence) throws IOException {
       return Optional.empty();
     }
+
+    /** Returns an unverified record that another node has stored for this one. Does not block. */
+    default Optional<String> waiting(long sequence) {
+      return Optional.empty();
+    }
   }
 
   /**

@@ -45,6 +45,8 @@ public record InboundRouter(
       }
     } else if (message instanceof DeviceProtocol.NextRecord next) {
       distributor.tell(new ConfigDistributor.Fetched(from, next.record()));
+    } else if (message instanceof DeviceProtocol.NextRecords range) {
+      distributor.tell(new ConfigDistributor.FetchedRange(from, range));
     } else if (message instanceof AgentProtocol.AgentState state) {
       monitor.tell(new HealthMonitor.Answered(from, state));
       catchUpIfBehind(from, Role.AGENTS, state.ring());

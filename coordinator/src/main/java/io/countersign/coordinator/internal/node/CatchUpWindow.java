@@ -1,12 +1,10 @@
 package io.countersign.coordinator.internal.node;
 
+import io.countersign.protocol.internal.node.RecordRange;
 import io.countersign.protocol.wire.RecordTaker;
-import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The configuration records for one message to a node that is behind. Their number follows the
@@ -17,7 +15,7 @@ import java.util.Optional;
  * @param at monotonic time of the report
  */
 record CatchUpWindow(long after, int size, Duration at) {
-  static final int MAX_RECORDS = 512;
+  static final int MAX_RECORDS = RecordRange.MAX_RECORDS;
 
   /** The factor for a node that has applied its whole window. */
   private static final int GROWTH = 8;
@@ -42,22 +40,8 @@ record CatchUpWindow(long after, int size, Duration at) {
     return new CatchUpWindow(reported, (int) Math.min(wanted, MAX_RECORDS), now);
   }
 
-  /**
-   * Reads the first record, and as many more as fit into {@link Wire#MAX_CONTENT}.
-   *
-   * @param last the current record; a later one may be stored but not yet logged (I7)
-   */
-  List<String> read(RecordTaker.Keeper store, long last) throws IOException {
-    List<String> records = new ArrayList<>();
-    long bytes = 0;
-    for (long sequence = after + 1; sequence <= Math.min(last, after + size); sequence++) {
-      Optional<String> text = store.text(sequence);
-      bytes += text.map(String::length).orElse(0);
-      if (text.isEmpty() || (bytes > Wire.MAX_CONTENT && !records.isEmpty())) {
-        break;
-      }
-      records.add(text.get());
-    }
-    return records;
+  /** Reads the window's records, up to the current one. */
+  List<String> read(RecordTaker.Keeper store, long current) throws IOException {
+    return RecordRange.read(store, after + 1, Math.min(current, after + size));
   }
 }

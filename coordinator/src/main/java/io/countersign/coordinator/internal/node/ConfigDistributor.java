@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  *   Offer   another is being applied    Busy
  *   Offer   anything else               NotTaken with the failed check
  *   Behind  a node has an older record  it is sent those that follow: see CatchUpWindow
- *   Ahead   a device has a later one    it is asked for the one that follows ours
- *   Fetched the answer of such a device as Offer, without a reply
+ *   Ahead   a device has a later one    it is asked for those that follow ours: see DeviceAhead
+ *   Fetched the answer of such a device each record as Offer, without a reply
  *   the disk or audit log fails         not applied; a log failure halts the coordinator
  * </pre>
  */
@@ -60,9 +61,6 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
 
   /** Minimum interval between messages sent to one node that is behind. */
   private static final Duration TELL_AGAIN = Duration.ofMillis(400);
-
-  /** The format version from which devices answer {@link DeviceProtocol.AskRecord}. */
-  private static final int SERVES_RECORDS = 4;
 
   /** The format version from which nodes read {@link DeviceProtocol.NextRecords}. */
   private static final int READS_RANGES = 4;
@@ -90,6 +88,9 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
 
   /** A device sent a configuration record, which is not yet verified. */
   public record Fetched(String device, String record) implements Message {}
+
+  /** Like {@link Fetched}, for several records. */
+  public record FetchedRange(String device, DeviceProtocol.NextRecords range) implements Message {}
 
   /** An outcome that the parent must act on. */
   public sealed interface Notice {}
@@ -127,11 +128,13 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
   private final Map<String, Long> toldAt = new HashMap<>();
   private final Map<String, CatchUpWindow> windows = new HashMap<>();
 
-  /** By device: the record for which it was asked, until it answers. */
-  private final Map<String, Long> asked = new HashMap<>();
+  private final Map<String, DeviceAhead> devicesAhead = new TreeMap<>();
 
-  /** The devices whose invalid record is in the process log. */
+  /** The sources whose invalid record is in the process log. */
   private final Set<String> reported = new HashSet<>();
+
+  /** The device whose record was taken last, until it is asked for more. */
+  private @Nullable DeviceAhead supplier;
 
   private ConfigDistributor(
       ActorContext<Message> context,
@@ -169,6 +172,7 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
         .onMessage(Behind.class, this::onBehind)
         .onMessage(Ahead.class, this::onAhead)
         .onMessage(Fetched.class, this::onFetched)
+        .onMessage(FetchedRange.class, this::onFetchedRange)
         .onMessage(Saved.class, this::onSaved)
         .onMessage(Logged.class, this::onLogged)
         .onMessage(Announced.class, this::onAnnounced)
@@ -243,6 +247,9 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
                   RETRY));
       return this;
     }
+    if (isSuperseded(logged.next())) {
+      return onAnnounced(new Announced(logged.next(), logged.replyTo()));
+    }
     for (Ring.Party party : ring.parties()) {
       if (!party.revoked()) {
         tell(party.name(), party.role(), logged.next().text(), logged.next().formatVersion());
@@ -252,10 +259,23 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
     return this;
   }
 
+  /**
+   * Returns true if the ring has moved past a record, which therefore had its {@link #HEAD_START}.
+   * Fewer devices than the admin key's threshold could lie, to keep a new record from a node.
+   */
+  private boolean isSuperseded(Ring.Next next) {
+    long sequence = next.sequence();
+    long past = devicesAhead.values().stream().filter(device -> device.isPast(sequence)).count();
+    return past >= ring.swa().record().threshold()
+        || (setup.records().waiting(sequence).equals(Optional.of(next.text()))
+            && setup.records().waiting(sequence + 1).isPresent());
+  }
+
   private Behavior<Message> onAnnounced(Announced announced) {
     taker.obey(announced.next());
     parent.tell(new Applied());
     announced.replyTo().tell(taken());
+    takeNext();
     return this;
   }
 
@@ -315,42 +335,77 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
 
   /** Asks every device that is ahead, so that one which lies or is silent delays nothing. */
   private Behavior<Message> onAhead(Ahead ahead) {
-    if (ahead.sequence() > ring.sequence() && !taker.isBusy() && takeTurn(ahead.device())) {
-      long wanted = ring.sequence() + 1;
-      asked.put(ahead.device(), wanted);
-      var ask = new SecureChannel.Send(ahead.device(), new DeviceProtocol.AskRecord(wanted));
-      channel.tell(new SecureChannel.SendRecord(ask, SERVES_RECORDS));
+    if (ring.party(ahead.device()).filter(party -> party.role() == Role.DEVICE).isEmpty()) {
+      return this;
+    }
+    DeviceAhead device =
+        devicesAhead.computeIfAbsent(ahead.device(), name -> new DeviceAhead(name, ring));
+    device.claims(ahead.sequence());
+    if (device.isPast(ring.sequence()) && !taker.isBusy() && takeTurn(device.name())) {
+      channel.tell(device.ask());
     }
     return this;
   }
 
-  /** Verifies one record for each question, so that a device cannot keep this actor busy. */
   private Behavior<Message> onFetched(Fetched fetched) {
-    String device = fetched.device();
-    Long wanted = asked.remove(device);
-    if (wanted == null || wanted != ring.sequence() + 1) {
-      return this;
+    DeviceAhead device = devicesAhead.get(fetched.device());
+    if (device != null && device.answered(fetched.record())) {
+      takeNext();
     }
+    return this;
+  }
+
+  private Behavior<Message> onFetchedRange(FetchedRange fetched) {
+    DeviceAhead device = devicesAhead.get(fetched.device());
+    if (device != null && device.answered(fetched.range())) {
+      takeNext();
+    }
+    return this;
+  }
+
+  /** Starts applying the next record if it is here. Otherwise asks the last supplier for more. */
+  private void takeNext() {
+    Optional<String> shared = setup.records().waiting(ring.sequence() + 1);
+    if (taker.isBusy() || (shared.isPresent() && take("the database", shared.get()))) {
+      return;
+    }
+    for (DeviceAhead device : devicesAhead.values()) {
+      Optional<String> record = device.next();
+      if (record.isPresent() && take(device.name(), record.get())) {
+        supplier = device;
+        return;
+      }
+      device.discardAnswer();
+    }
+    if (supplier != null && supplier.isPast(ring.sequence())) {
+      channel.tell(supplier.ask());
+    }
+    supplier = null;
+  }
+
+  /** Starts applying a record. Returns false if it is invalid, or not the next one. */
+  private boolean take(String source, String record) {
+    long wanted = ring.sequence() + 1;
     try {
       ActorRef<CoordinatorCommand.RecordReply> nobody = getContext().getSystem().ignoreRef();
       taker
-          .begin(fetched.record())
+          .begin(record)
           .ifPresent(
               saving -> {
                 getContext()
                     .getLog()
-                    .warn("this coordinator lacked record {}, and has it from {}", wanted, device);
+                    .warn("this coordinator lacked record {}, and has it from {}", wanted, source);
                 getContext()
                     .pipeToSelf(saving, (next, failure) -> new Saved(next, failure, nobody));
               });
     } catch (EvidenceException e) {
-      if (reported.add(device)) {
+      if (reported.add(source)) {
         getContext()
             .getLog()
-            .warn("record {} of {} is refused: {}", wanted, device, e.getMessage());
+            .warn("record {} of {} is refused: {}", wanted, source, e.getMessage());
       }
     }
-    return this;
+    return taker.isBusy();
   }
 
   private List<String> read(CatchUpWindow window) {

@@ -55,7 +55,7 @@ public final class SecureChannel extends AbstractBehavior<SecureChannel.Message>
    */
   public record SendRecord(Send send, int formatVersion) implements Message {}
 
-  /** Sends several records in one message if the node reads that, and otherwise only the first. */
+  /** Sends or asks for several records if the node reads that, and otherwise only the first. */
   record SendRecords(SendRecord all, SendRecord first) implements Message {}
 
   /** Asks for the format versions that nodes have announced. */

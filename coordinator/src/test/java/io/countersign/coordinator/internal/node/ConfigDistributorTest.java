@@ -15,6 +15,7 @@ import io.countersign.coordinator.TestLog;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.RecordRange;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.testing.TestRing;
@@ -28,6 +29,7 @@ import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -179,14 +181,117 @@ class ConfigDistributorTest {
   void aRecordThatADeviceIsAheadByIsFetchedAndApplied() throws IOException {
     distributor.tell(new ConfigDistributor.Ahead("device-1", 0));
     distributor.tell(new ConfigDistributor.Ahead("device-2", 2));
-    var ask = new SecureChannel.Send("device-2", new DeviceProtocol.AskRecord(1));
-    channel.expectMessage(new SecureChannel.SendRecord(ask, 4));
+    expectQuestion("device-2", 1);
 
     distributor.tell(new ConfigDistributor.Fetched("device-2", first));
 
     guardian.expectMessageClass(ConfigDistributor.Applied.class);
     assertThat(ring.isInForce(first)).isTrue();
     assertThat(records.text(1)).contains(first);
+  }
+
+  private void expectQuestion(String device, long sequence) {
+    var range =
+        new SecureChannel.Send(
+            device, DeviceProtocol.enclose(new RecordRange.AskRecords(sequence)));
+    var forOlderBuild = new SecureChannel.Send(device, new DeviceProtocol.AskRecord(sequence));
+    channel.expectMessage(
+        new SecureChannel.SendRecords(
+            new SecureChannel.SendRecord(range, 5),
+            new SecureChannel.SendRecord(forOlderBuild, 4)));
+  }
+
+  /** Returns records 1 to 3. */
+  private static List<String> chain() {
+    Ring other = RING.freshRing();
+    List<String> chain = new ArrayList<>();
+    for (String name : List.of(TestRing.VISITOR, "agent-1-1", "agent-1-2")) {
+      String record = RING.next(other, RingChange.of(other).revoke(name));
+      other.take(other.next(record));
+      chain.add(record);
+    }
+    return chain;
+  }
+
+  private void reportRecordThree(String... devices) {
+    for (String device : devices) {
+      distributor.tell(new ConfigDistributor.Ahead(device, 3));
+      expectQuestion(device, 1);
+    }
+  }
+
+  private void answer(String device, long sequence, List<String> range) {
+    distributor.tell(
+        new ConfigDistributor.FetchedRange(
+            device, new DeviceProtocol.NextRecords(sequence, range)));
+  }
+
+  private void expectAllAppliedAndTheLastTold(List<String> chain) throws IOException {
+    assertThat(told(6)).containsEntry("device-3", new DeviceProtocol.NextRecord(chain.get(2)));
+    guardian.receiveSeveralMessages(3);
+    assertThat(ring.isInForce(chain.get(2))).isTrue();
+    assertThat(records.text(2)).contains(chain.get(1));
+    committer.close();
+    assertThat(log.records(RING))
+        .filteredOn(entry -> entry.kind().equals(RecordTaker.KIND))
+        .hasSize(3);
+  }
+
+  @Test
+  void aDeviceIsAskedForMoreWithoutAProbe() throws IOException {
+    List<String> chain = chain();
+    reportRecordThree("device-1", "device-2");
+
+    distributor.tell(new ConfigDistributor.Fetched("device-2", chain.get(0)));
+    expectQuestion("device-2", 2);
+    answer("device-2", 2, chain.subList(1, 3));
+
+    expectAllAppliedAndTheLastTold(chain);
+  }
+
+  @Test
+  void aRangeWithABadRecordGivesWayToThatOfAnotherDevice() throws IOException {
+    List<String> chain = chain();
+    reportRecordThree("device-1", "device-2");
+
+    answer("device-2", 1, chain);
+    answer("device-1", 1, List.of(chain.get(0), "e30.e30.AA", chain.get(2)));
+
+    expectAllAppliedAndTheLastTold(chain);
+  }
+
+  @Test
+  void oneDeviceCannotKeepARecordFromTheOtherNodes() {
+    reportRecordThree("device-1");
+    distributor.tell(new ConfigDistributor.Ahead("agents-1", 3));
+
+    answer("device-1", 1, List.of(first));
+
+    assertThat(told(6)).containsEntry("device-3", new DeviceProtocol.NextRecord(first));
+  }
+
+  @Test
+  void aRepeatedQuestionIsForOneRecordAndOneAnswerCounts() {
+    DeviceAhead device = new DeviceAhead("device-1", ring);
+    var range = new DeviceProtocol.NextRecords(1, List.of(first));
+    assertThat(device.answered(range)).isFalse();
+
+    assertThat(device.ask()).isInstanceOf(SecureChannel.SendRecords.class);
+    assertThat(device.ask()).isInstanceOf(SecureChannel.SendRecord.class);
+
+    assertThat(device.answered(range)).isTrue();
+    assertThat(device.answered(range)).isFalse();
+    assertThat(device.answered(first)).isFalse();
+  }
+
+  @Test
+  void aStandbyAppliesAllRecordsOfTheDatabaseAfterOneOffer() throws IOException {
+    List<String> chain = chain();
+    chain.forEach(record -> records.shared.put(records.shared.size() + 1L, record));
+
+    bring(chain.get(0));
+
+    expectAllAppliedAndTheLastTold(chain);
   }
 
   @Test

@@ -205,7 +205,7 @@ final class LeaderElection extends AbstractBehavior<LeaderElection.Message> {
     requireOutage(message.failure());
     LeasePoller.Result result = message.result();
     if (result != null && !result.records().isEmpty()) {
-      // One record per poll. The coordinator trusts only the admin key's signature on it (I3).
+      // The coordinator finds the others in its store. It trusts only their signatures (I3).
       coordinator.tell(
           new CoordinatorCommand.TakeRecord(
               result.records().get(0), getContext().getSystem().ignoreRef()));

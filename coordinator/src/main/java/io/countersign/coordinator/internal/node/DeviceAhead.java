@@ -1,0 +1,99 @@
+package io.countersign.coordinator.internal.node;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.node.RecordBacklog;
+import io.countersign.protocol.internal.node.RecordRange;
+import io.countersign.protocol.wire.DeviceProtocol;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A device that claims to have configuration records which this coordinator lacks: the open
+ * question to it, and its last answer, unverified. An answer without a question is dropped, so that
+ * a device cannot keep the coordinator busy. Not thread-safe.
+ */
+final class DeviceAhead {
+  /** The format version from which devices answer {@link DeviceProtocol.AskRecord}. */
+  private static final int SERVES_RECORDS = 4;
+
+  /** The same for {@link RecordRange.AskRecords}. */
+  private static final int SERVES_RANGES = 5;
+
+  private final String name;
+  private final Ring ring;
+  private final RecordBacklog backlog;
+  private long claimed;
+  private long wanted;
+  private boolean awaitsOne;
+  private boolean awaitsRange;
+
+  DeviceAhead(String name, Ring ring) {
+    this.name = name;
+    this.ring = ring;
+    this.backlog = new RecordBacklog(ring);
+  }
+
+  String name() {
+    return name;
+  }
+
+  void claims(long sequence) {
+    claimed = sequence;
+  }
+
+  /** Returns true if the device is in force, and claims a record after this one. */
+  boolean isPast(long sequence) {
+    return claimed > sequence && ring.party(name).filter(party -> !party.revoked()).isPresent();
+  }
+
+  /**
+   * Returns the question for the records after the current one. A repeated question is for one
+   * record, so that a slow link or a full disk does not cause the same megabyte again and again.
+   */
+  SecureChannel.Message ask() {
+    boolean repeated = wanted == ring.sequence() + 1;
+    wanted = ring.sequence() + 1;
+    awaitsOne = true;
+    SecureChannel.SendRecord one = send(new DeviceProtocol.AskRecord(wanted), SERVES_RECORDS);
+    if (repeated) {
+      return one;
+    }
+    awaitsRange = true;
+    DeviceProtocol range = DeviceProtocol.enclose(new RecordRange.AskRecords(wanted));
+    return new SecureChannel.SendRecords(send(range, SERVES_RANGES), one);
+  }
+
+  private SecureChannel.SendRecord send(DeviceProtocol question, int formatVersion) {
+    return new SecureChannel.SendRecord(new SecureChannel.Send(name, question), formatVersion);
+  }
+
+  /** Keeps an answer, and returns false if it was not awaited. */
+  boolean answered(String record) {
+    if (!awaitsOne) {
+      return false;
+    }
+    awaitsOne = false;
+    backlog.replace(name, wanted, List.of(record));
+    return true;
+  }
+
+  /** Like {@link #answered(String)}. */
+  boolean answered(DeviceProtocol.NextRecords range) {
+    if (!awaitsRange || range.records().size() > RecordRange.MAX_RECORDS) {
+      return false;
+    }
+    awaitsOne = false;
+    awaitsRange = false;
+    backlog.replace(name, range.first(), range.records());
+    return true;
+  }
+
+  /** Returns the successor of the current record, if the last answer has it. */
+  Optional<String> next() {
+    return backlog.next().map(RecordBacklog.Entry::record);
+  }
+
+  void discardAnswer() {
+    backlog.replace(name, 0, List.of());
+  }
+}
