@@ -20,6 +20,7 @@ import io.countersign.deploy.review.internal.ConfigurationDiff;
 import io.countersign.deploy.review.internal.History;
 import io.countersign.deploy.simulate.internal.fixture.FixtureRing;
 import io.countersign.deploy.simulate.internal.site.Client;
+import io.countersign.deploy.simulate.internal.site.Node;
 import io.countersign.deploy.simulate.internal.site.Site;
 import io.countersign.deploy.simulate.internal.site.World;
 import io.countersign.protocol.evidence.Configuration;
@@ -104,7 +105,16 @@ public final class Growth {
     World first = World.of(1, null);
     GrownRing grown = new GrownRing(first, size);
     growth.records(first, grown);
-    growth.catchUp(grown);
+    growth.catchUp(
+        grown,
+        "a device catches up: its work and the coordinator's",
+        "the same, plus the wait for probes",
+        site -> site.devices.get(0));
+    growth.catchUp(
+        grown,
+        "a coordinator catches up: its work and the devices'",
+        "the same, plus the wait for answers",
+        site -> site.coordinator);
     StoredRequests.write(first, size.requests(), growth.journal(), folder.resolve("log"));
     growth.auditLog(grown.fixture());
     growth.running(
@@ -169,20 +179,21 @@ public final class Growth {
         });
   }
 
-  private void catchUp(GrownRing grown) throws IOException {
+  private void catchUp(GrownRing grown, String work, String withWaits, Function<Site, Node> behind)
+      throws IOException {
     Duration waited =
         time(
-            "a device catches up: its work and the coordinator's",
+            work,
             true,
             ROUNDS,
             () -> {
               World world = World.of(1, grown.fixture(), Optional.empty(), null);
               try (Site site = new Site(world, Optional.empty())) {
-                return CatchUp.run(site, site.devices.get(0), grown.records());
+                return CatchUp.run(site, behind.apply(site), grown.records());
               }
             });
     double total = costs.get(costs.size() - 1).value() + waited.toNanos() / 1e6;
-    costs.add(new Cost("the same, plus the wait for probes", true, total, "ms"));
+    costs.add(new Cost(withWaits, true, total, "ms"));
   }
 
   private void auditLog(FixtureRing known) throws IOException {

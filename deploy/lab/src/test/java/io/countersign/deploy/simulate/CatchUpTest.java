@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.simulate.internal.site.AgentsNode;
+import io.countersign.deploy.simulate.internal.site.CoordinatorNode;
 import io.countersign.deploy.simulate.internal.site.DeviceNode;
 import io.countersign.deploy.simulate.internal.site.Node;
 import io.countersign.deploy.simulate.internal.site.Site;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -26,7 +26,7 @@ class CatchUpTest {
   }
 
   @ParameterizedTest
-  @ValueSource(classes = {DeviceNode.class, AgentsNode.class})
+  @ValueSource(classes = {DeviceNode.class, AgentsNode.class, CoordinatorNode.class})
   void aNodeGetsAllRecordsAfterOneProbe(Class<?> kind) {
     try (Site site = site()) {
       Node node = site.nodes.stream().filter(kind::isInstance).findFirst().orElseThrow();
@@ -39,31 +39,33 @@ class CatchUpTest {
     }
   }
 
-  @Test
-  void lostAndRepeatedMessagesOnlyDelayIt() {
+  @ParameterizedTest
+  @ValueSource(classes = {DeviceNode.class, CoordinatorNode.class})
+  void lostAndRepeatedMessagesOnlyDelayIt(Class<?> kind) {
     try (Site site = site()) {
       site.network.degrade(0.3, 0.3, Duration.ofMillis(300));
 
-      Node device = site.devices.get(0);
-      Duration unused = CatchUp.run(site, device, RECORDS);
+      Node node = site.nodes.stream().filter(kind::isInstance).findFirst().orElseThrow();
+      Duration unused = CatchUp.run(site, node, RECORDS);
 
-      assertThat(device.disk().mount().records().values())
+      assertThat(node.disk().mount().records().values())
           .containsExactlyElementsOf(RECORDS.subList(1, RECORDS.size()));
       assertThat(site.world.trace().broken()).isEmpty();
     }
   }
 
-  @Test
-  void aNodeStopsBeforeARecordWithAWrongSignature() {
+  @ParameterizedTest
+  @ValueSource(classes = {DeviceNode.class, CoordinatorNode.class})
+  void aNodeStopsBeforeARecordWithAWrongSignature(Class<?> kind) {
     List<String> records = new ArrayList<>(RECORDS);
     String signature = records.get(6).substring(records.get(6).lastIndexOf('.'));
     records.set(7, records.get(7).substring(0, records.get(7).lastIndexOf('.')) + signature);
     try (Site site = site()) {
-      Node device = site.devices.get(0);
+      Node node = site.nodes.stream().filter(kind::isInstance).findFirst().orElseThrow();
 
-      assertThatThrownBy(() -> CatchUp.run(site, device, records))
+      assertThatThrownBy(() -> CatchUp.run(site, node, records))
           .hasMessageEndingWith("stays at record 6");
-      assertThat(device.disk().mount().records()).hasSize(6);
+      assertThat(node.disk().mount().records()).hasSize(6);
     }
   }
 }

@@ -15,7 +15,7 @@ class GrowthTest {
   void aSmallRingIsBuiltAndMeasured(@TempDir Path folder) throws IOException {
     assertThat(Growth.measure(new Growth.Size(20, 3, 9, 12), folder, true))
         .filteredOn(cost -> cost.unit().equals("ms"))
-        .hasSize(15)
+        .hasSize(17)
         .allMatch(cost -> cost.value() > 0);
     assertThat(folder.resolve("records/000011.jws")).exists();
   }

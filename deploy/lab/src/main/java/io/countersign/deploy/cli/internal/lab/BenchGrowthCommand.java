@@ -10,11 +10,11 @@ import io.countersign.deploy.simulate.Growth;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -59,8 +59,15 @@ final class BenchGrowthCommand implements Callable<Integer> {
     }
     List<Growth.Cost> large = measure(scale * TIMES);
     List<Growth.Cost> usual = measure(scale);
-    List<Row> rows =
-        IntStream.range(0, usual.size()).mapToObj(i -> row(usual.get(i), large.get(i))).toList();
+    List<Row> rows = new ArrayList<>();
+    for (int i = 0; i < usual.size(); i++) {
+      rows.add(row(usual.get(i), large.get(i)));
+    }
+    rows.add(
+        catchUp(
+            "work", cost(large, "a coordinator catches up"), cost(large, "a device catches up")));
+    rows.add(
+        catchUp("work and waits", cost(large, "wait for answers"), cost(large, "wait for probes")));
     if (options.json()) {
       Console.json(Map.of("rows", rows));
     } else {
@@ -86,6 +93,24 @@ final class BenchGrowthCommand implements Callable<Integer> {
     } finally {
       PrivateFiles.deleteTree(folder);
     }
+  }
+
+  private static double cost(List<Growth.Cost> costs, String words) {
+    return costs.stream()
+        .filter(cost -> cost.name().contains(words))
+        .findFirst()
+        .orElseThrow()
+        .value();
+  }
+
+  private static Row catchUp(String measure, double coordinator, double device) {
+    return Row.atMost(
+        "catching up, a coordinator against a device: " + measure,
+        coordinator / device,
+        TOLERANCE,
+        "x",
+        String.format(
+            Locale.ROOT, "%.2f against %.2f ms, in the larger ring", coordinator, device));
   }
 
   private static Row row(Growth.Cost usual, Growth.Cost large) {
