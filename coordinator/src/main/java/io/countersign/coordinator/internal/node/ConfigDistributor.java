@@ -251,7 +251,9 @@ public final class ConfigDistributor extends AbstractBehavior<ConfigDistributor.
       return onAnnounced(new Announced(logged.next(), logged.replyTo()));
     }
     for (Ring.Party party : ring.parties()) {
-      if (!party.revoked()) {
+      // Under a later admin key, an old record looks forged, which a guard counts as a threat.
+      DeviceAhead ahead = devicesAhead.get(party.name());
+      if (!party.revoked() && (ahead == null || !ahead.isPast(logged.next().sequence()))) {
         tell(party.name(), party.role(), logged.next().text(), logged.next().formatVersion());
       }
     }

@@ -234,7 +234,8 @@ class ConfigDistributorTest {
     committer.close();
     assertThat(log.records(RING))
         .filteredOn(entry -> entry.kind().equals(RecordTaker.KIND))
-        .hasSize(3);
+        .as("records 0 to 3")
+        .hasSize(4);
   }
 
   @Test
@@ -267,7 +268,9 @@ class ConfigDistributorTest {
 
     answer("device-1", 1, List.of(first));
 
-    assertThat(told(6)).containsEntry("device-3", new DeviceProtocol.NextRecord(first));
+    assertThat(told(5))
+        .doesNotContainKey("device-1")
+        .containsEntry("device-3", new DeviceProtocol.NextRecord(first));
   }
 
   @Test
