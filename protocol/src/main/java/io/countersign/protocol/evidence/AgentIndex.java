@@ -3,9 +3,12 @@ package io.countersign.protocol.evidence;
 import static java.util.stream.Collectors.groupingBy;
 
 import io.countersign.protocol.evidence.internal.change.ChangedApprovers;
+import io.countersign.protocol.evidence.internal.form.Index;
+import io.countersign.protocol.evidence.internal.form.Overlay;
 import java.security.interfaces.RSAPublicKey;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -18,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class AgentIndex {
   /** Each agent's first registration, by name. */
-  final Map<String, Ring.Agent> first = new LinkedHashMap<>();
+  final Map<String, Ring.Agent> first;
 
   /** One entry for each agent and device, in record order. */
   final List<Ring.Agent> registrations = new ArrayList<>();
 
-  final Map<String, List<Ring.Agent>> byName = new HashMap<>();
+  final Map<String, List<Ring.Agent>> byName;
 
   /** The agents with an entry that the record before did not have. */
   final Set<String> changed = new LinkedHashSet<>();
@@ -32,6 +35,7 @@ final class AgentIndex {
   private final Map<String, Ring.Party> parties;
 
   /**
+   * @param last the record before, which has no more registrations than this one
    * @param approvers the {@link ChangedApprovers}; the others keep their checked registrations
    */
   AgentIndex(
@@ -41,34 +45,38 @@ final class AgentIndex {
       Set<String> approvers) {
     this.policy = content.policy();
     this.parties = parties;
-    RingRecord record = content.record();
-    if (last != null) {
-      first.putAll(last.agents);
-      byName.putAll(last.registrationsByName);
-      approvers.forEach(byName::remove);
-    }
-    Map<String, Ring.Agent> bySerial = new HashMap<>(2 * record.agents().size());
-    for (int at = 0; at < record.agents().size(); at++) {
-      RingRecord.AgentEntry entry = record.agents().get(at);
-      Ring.Agent agent;
-      if (last != null && PartyIndex.has(last.record.agents(), at, entry)) {
-        agent = last.registrations.get(at);
+    List<RingRecord.AgentEntry> entries = content.record().agents();
+    registrations.addAll(last == null ? List.of() : last.registrations);
+    Set<String> changedCards = new HashSet<>();
+    for (int at : Index.differing(last == null ? List.of() : last.record.agents(), entries)) {
+      Ring.Agent agent = read(entries.get(at));
+      changed.add(agent.name());
+      changedCards.add(agent.serial());
+      if (at < registrations.size()) {
+        registrations.set(at, agent);
       } else {
-        agent = read(entry);
-        changed.add(entry.name());
+        registrations.add(agent);
       }
-      Ring.Agent twin = bySerial.putIfAbsent(agent.serial(), agent);
+    }
+    Map<String, Ring.Agent> firsts = new LinkedHashMap<>();
+    Map<String, List<Ring.Agent>> checked = new HashMap<>();
+    Map<String, Ring.Agent> bySerial = new HashMap<>();
+    for (Ring.Agent agent : registrations) {
       if (approvers.contains(agent.name())) {
-        addAgent(agent, twin);
-      } else {
-        requireOwnCard(agent, twin);
+        List<Ring.Agent> own = checked.computeIfAbsent(agent.name(), unused -> new ArrayList<>(1));
+        check(agent, bySerial.putIfAbsent(agent.serial(), agent), own);
+        own.add(agent);
+        firsts.putIfAbsent(agent.name(), agent);
+      } else if (changedCards.contains(agent.serial())) {
+        requireOwnCard(agent, bySerial.putIfAbsent(agent.serial(), agent));
       }
-      registrations.add(agent);
     }
+    first = last == null ? firsts : Overlay.of(last.agents, firsts);
+    byName = last == null ? checked : Overlay.of(last.registrationsByName, checked);
   }
 
   Map<String, List<Ring.Agent>> byDevice() {
-    return Map.copyOf(registrations.stream().collect(groupingBy(Ring.Agent::device)));
+    return Lazy.map(() -> registrations.stream().collect(groupingBy(Ring.Agent::device)));
   }
 
   private static Ring.Agent read(RingRecord.AgentEntry entry) {
@@ -87,8 +95,9 @@ final class AgentIndex {
 
   /**
    * @param twin the first registration with the same card, if there is an earlier one
+   * @param own the earlier registrations of that name
    */
-  private void addAgent(Ring.Agent agent, Ring.@Nullable Agent twin) {
+  private void check(Ring.Agent agent, Ring.@Nullable Agent twin, List<Ring.Agent> own) {
     boolean isPerson = policy.kind(agent.name()) == AgentKind.PERSON;
     PartyIndex.check(
         PartyIndex.hasRole(parties, agent.device(), Role.DEVICE),
@@ -107,7 +116,6 @@ final class AgentIndex {
                 + Name.printable(agent.node())
                 + "', which is not an approvers' node");
     requireOwnCard(agent, twin);
-    List<Ring.Agent> own = byName.computeIfAbsent(agent.name(), unused -> new ArrayList<>(1));
     for (Ring.Agent other : own) {
       if (isPerson) {
         PartyIndex.check(
@@ -125,8 +133,6 @@ final class AgentIndex {
         throw new EvidenceException("ring-record", "agent " + agent.name() + " is listed twice");
       }
     }
-    own.add(agent);
-    first.put(agent.name(), own.get(0));
   }
 
   private static void requireOwnCard(Ring.Agent agent, Ring.@Nullable Agent twin) {

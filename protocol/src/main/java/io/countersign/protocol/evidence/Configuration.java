@@ -1,5 +1,6 @@
 package io.countersign.protocol.evidence;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,7 +24,7 @@ public record Configuration(RingRecord record, AccessPolicy policy) {
   /** Returns true if both are equal apart from sequence number, previous hash and time. */
   public boolean hasSameContent(Configuration other) {
     return record.parties().equals(other.record.parties())
-        && record.agents().equals(other.record.agents())
+        && Arrays.equals(record.agents().toArray(), other.record.agents().toArray())
         && record.keys().equals(other.record.keys())
         && record.guards().equals(other.record.guards())
         && policy.equals(other.policy);

@@ -24,6 +24,10 @@ record Continuity(Map<Holding, Octets> keys) {
 
   /** Returns the keys after a record. Most records change none, and then share this object. */
   Continuity next(RingView before, RingView now) {
+    if (now.record.keys().equals(before.record.keys())
+        && now.policy.custody().restores().equals(before.policy.custody().restores())) {
+      return this;
+    }
     Map<Holding, Octets> next = new HashMap<>(keys);
     next.keySet().removeIf(holding -> !isKept(holding, before, now));
     List<Ring.KeySet> sets = List.copyOf(now.keys.values());

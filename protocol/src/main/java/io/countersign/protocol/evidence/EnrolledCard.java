@@ -1,6 +1,8 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.evidence.internal.form.Overlay;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +26,8 @@ record EnrolledCard(String text, Enrolment enrolment, String serial, Octets agre
    */
   static Map<String, EnrolledCard> of(
       AccessPolicy policy, Map<String, EnrolledCard> known, Set<String> approvers) {
-    Map<String, EnrolledCard> cards = new LinkedHashMap<>(known);
+    Map<String, EnrolledCard> cards = new LinkedHashMap<>();
+    Set<String> dropped = new HashSet<>();
     for (String name : approvers) {
       Optional<String> text =
           policy
@@ -34,12 +37,17 @@ record EnrolledCard(String text, Enrolment enrolment, String serial, Octets agre
               .or(() -> policy.person(name).map(AccessPolicy.Person::enrolment));
       EnrolledCard old = known.get(name);
       if (text.isEmpty()) {
-        cards.remove(name);
+        dropped.add(name);
       } else if (old == null || !old.text.equals(text.get())) {
         cards.put(name, verified(text.get()));
       }
     }
-    return cards;
+    Map<String, EnrolledCard> all = Overlay.of(known, cards);
+    if (dropped.stream().anyMatch(known::containsKey)) {
+      all = new LinkedHashMap<>(all);
+      all.keySet().removeAll(dropped);
+    }
+    return all;
   }
 
   private static EnrolledCard verified(String text) {

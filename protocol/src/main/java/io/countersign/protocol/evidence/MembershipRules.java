@@ -3,6 +3,7 @@ package io.countersign.protocol.evidence;
 import static io.countersign.protocol.evidence.RingSuccession.require;
 
 import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.form.Index;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Map;
@@ -44,8 +45,8 @@ final class MembershipRules {
         checkParty(last.parties().get(i), next.parties().get(i));
       }
     }
-    for (int i = 0; i < last.agents().size(); i++) {
-      if (!Objects.equals(last.agents().get(i), next.agents().get(i))) {
+    for (int i : Index.differing(last.agents(), next.agents())) {
+      if (i < last.agents().size()) {
         checkAgent(last.agents().get(i), next.agents().get(i));
       }
     }

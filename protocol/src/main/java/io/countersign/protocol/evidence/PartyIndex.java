@@ -39,7 +39,7 @@ final class PartyIndex {
     }
   }
 
-  static <T> boolean has(List<T> entries, int at, T entry) {
+  private static <T> boolean has(List<T> entries, int at, T entry) {
     return at < entries.size() && Objects.equals(entries.get(at), entry);
   }
 

@@ -62,11 +62,16 @@ final class PolicyRules {
             .filter(party -> party.role().submitsRequests())
             .map(Ring.Party::name)
             .collect(Collectors.toSet()),
-        ring.keys.values().stream()
-            .collect(
-                Collectors.toMap(
-                    Ring.KeySet::name,
-                    key -> key.record().devices().stream().map(KeyRecord.Device::name).toList())));
+        Lazy.map(
+            () ->
+                ring.keys.values().stream()
+                    .collect(
+                        Collectors.toMap(
+                            Ring.KeySet::name,
+                            key ->
+                                key.record().devices().stream()
+                                    .map(KeyRecord.Device::name)
+                                    .toList()))));
   }
 
   private static void enrolment(RingView ring, String name, EnrolledCard card) {

@@ -6,7 +6,6 @@ import io.countersign.protocol.evidence.RingRecord.PartyEntry;
 import io.countersign.protocol.evidence.internal.form.Index;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * The difference between a configuration record and its predecessor: the content of a {@link
@@ -36,11 +35,7 @@ record RecordDelta(
   record Edits<T>(int size, List<Edit<T>> set) {
     static <T> Edits<T> between(List<T> before, List<T> after) {
       List<Edit<T>> set = new ArrayList<>();
-      for (int at = 0; at < after.size(); at++) {
-        if (at >= before.size() || !Objects.equals(before.get(at), after.get(at))) {
-          set.add(new Edit<>(at, after.get(at)));
-        }
-      }
+      Index.differing(before, after).forEach(at -> set.add(new Edit<>(at, after.get(at))));
       return new Edits<>(after.size(), set);
     }
 

@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.form.Overlay;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -81,13 +82,11 @@ record RingPast(
   /** Most records list no new key, and the views of a long history then share one map. */
   private static Map<Octets, String> keyOwners(Optional<RingView> before, RingView now) {
     Map<Octets, String> known = before.map(last -> last.past.keyOwners()).orElse(Map.of());
-    List<Held> listed = heldKeys(now, now.changed);
-    if (listed.stream().allMatch(held -> known.containsKey(held.key()))) {
-      return known;
-    }
-    Map<Octets, String> owners = new HashMap<>(known);
-    listed.forEach(held -> owners.putIfAbsent(held.key(), held.name()));
-    return owners;
+    Map<Octets, String> owners = new HashMap<>();
+    heldKeys(now, now.changed).stream()
+        .filter(held -> !known.containsKey(held.key()))
+        .forEach(held -> owners.putIfAbsent(held.key(), held.name()));
+    return Overlay.of(known, owners);
   }
 
   private RingPast ending(Ring.KeySet epoch, RingView now) {

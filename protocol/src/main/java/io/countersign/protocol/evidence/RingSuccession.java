@@ -145,8 +145,8 @@ final class RingSuccession {
       } else {
         require(
             is.isSame(was) || isRevised(was, is) || KeyEpochs.isLater(was, is),
-            "it has another key set for " + name);
-        require(is.deleted() || !was.deleted(), name + " was deleted");
+            () -> "it has another key set for " + name);
+        require(is.deleted() || !was.deleted(), () -> name + " was deleted");
       }
     }
   }
@@ -242,12 +242,12 @@ final class RingSuccession {
 
   private static boolean isUsable(RingView ring, Ring.KeySet key, KeyRecord.Device device) {
     Ring.Party party = ring.parties.get(device.name());
-    List<Ring.Agent> agents = ring.agentsByDevice.getOrDefault(device.name(), List.of());
     int quorum = ring.quorum(key, device.name());
     long left =
-        agents.stream()
-            .filter(a -> a.keys().contains(key.name()))
-            .filter(a -> !ring.revokes(a) && a.notAfter() > ring.record.issued())
+        ring.record.agentsFor(key.name()).stream()
+            .filter(a -> a.device().equals(device.name()))
+            .filter(
+                a -> !a.revoked() && !ring.revokes(a.node()) && a.notAfter() > ring.record.issued())
             .limit(Math.max(0, quorum))
             .count();
     return party != null

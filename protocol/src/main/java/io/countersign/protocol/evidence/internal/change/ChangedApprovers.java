@@ -3,9 +3,9 @@ package io.countersign.protocol.evidence.internal.change;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.form.Index;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 
@@ -47,17 +47,15 @@ public final class ChangedApprovers {
   /** Returns the names at all positions where two lists differ. */
   static <T> Set<String> differing(List<T> before, List<T> after, Function<T, String> name) {
     Set<String> names = new LinkedHashSet<>();
-    Object[] were = before.toArray();
-    Object[] are = after.toArray();
-    int common = Math.min(were.length, are.length);
-    for (int at = 0; at < common; at++) {
-      if (!Objects.equals(were[at], are[at])) {
-        names.add(name.apply(after.get(at)));
+    for (int at : Index.differing(before, after)) {
+      names.add(name.apply(after.get(at)));
+      if (at < before.size()) {
         names.add(name.apply(before.get(at)));
       }
     }
-    after.subList(common, are.length).forEach(entry -> names.add(name.apply(entry)));
-    before.subList(common, were.length).forEach(entry -> names.add(name.apply(entry)));
+    before
+        .subList(Math.min(before.size(), after.size()), before.size())
+        .forEach(entry -> names.add(name.apply(entry)));
     return names;
   }
 }

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.RandomAccess;
 import java.util.Set;
@@ -45,6 +46,19 @@ public final class Index<T> {
    */
   public static <T> List<T> edited(List<T> before, List<T> after) {
     return before instanceof Indexed<T> known ? known.editedTo(after) : after;
+  }
+
+  /** Returns the positions at which the later list has a new or another entry, ascending. */
+  public static <T> List<Integer> differing(List<T> before, List<T> after) {
+    Object[] were = before.toArray();
+    Object[] are = after.toArray();
+    List<Integer> positions = new ArrayList<>();
+    for (int at = 0; at < are.length; at++) {
+      if (at >= were.length || !Objects.equals(were[at], are[at])) {
+        positions.add(at);
+      }
+    }
+    return positions;
   }
 
   /** Returns the entries with a name, in their order. */
@@ -104,7 +118,7 @@ public final class Index<T> {
       if (known == null || after.size() < size()) {
         return next;
       }
-      Map<String, List<T>> edited = new HashMap<>(known);
+      Map<String, List<T>> edited = new HashMap<>();
       int edits = 0;
       for (int at = 0; at < after.size(); at++) {
         T is = after.get(at);
@@ -117,7 +131,8 @@ public final class Index<T> {
           return next;
         }
         for (String name : Set.copyOf(names)) {
-          List<T> named = new ArrayList<>(edited.getOrDefault(name, List.of()));
+          List<T> named =
+              new ArrayList<>(edited.getOrDefault(name, known.getOrDefault(name, List.of())));
           if (was == null) {
             named.add(is);
           } else {
@@ -126,7 +141,7 @@ public final class Index<T> {
           edited.put(name, named);
         }
       }
-      next.table = edited;
+      next.table = Overlay.of(known, edited);
       return next;
     }
 
