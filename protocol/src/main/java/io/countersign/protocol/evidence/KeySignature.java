@@ -1,9 +1,11 @@
 package io.countersign.protocol.evidence;
 
+import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import io.countersign.protocol.thresholdrsa.SignatureVerifier;
 import java.util.List;
 
 /** A JWS that a threshold key signs about itself: a {@link KeyRevision} or {@link OwnerConsent}. */
@@ -33,9 +35,22 @@ final class KeySignature {
     jws.verify(
         KeyType.joseName(algorithm),
         key.serial(),
-        (input, signature) ->
-            MessageVerifier.verify(
-                key.verificationKey(), algorithm, Octets.of(input), Octets.of(signature)),
+        (input, signature) -> verifies(key, algorithm, Octets.of(input), Octets.of(signature)),
         check);
+  }
+
+  private static boolean verifies(
+      Ring.KeySet key, SignatureAlgorithm algorithm, Octets input, Octets signature) {
+    return switch (KeyType.of(key)) {
+      case RSA ->
+          SignatureVerifier.verify(
+              Engines.best().publicPower(),
+              key.modulus(),
+              key.publicExponent(),
+              algorithm,
+              MessageVerifier.digest(algorithm, input),
+              signature);
+      case ED25519 -> MessageVerifier.verify(key.verificationKey(), algorithm, input, signature);
+    };
   }
 }

@@ -53,7 +53,12 @@ public final class OwnerConsent {
   private final Configuration configuration;
   private final List<String> reasons;
 
-  private OwnerConsent(RingView before, Ring.KeySet key, Configuration next, List<String> reasons) {
+  private OwnerConsent(
+      RingView before,
+      Ring.KeySet key,
+      Configuration next,
+      ConfigurationDelta changes,
+      List<String> reasons) {
     this.key = key;
     this.configuration = next;
     this.reasons = List.copyOf(reasons);
@@ -64,7 +69,7 @@ public final class OwnerConsent {
             key.name(),
             before.settled(),
             before.hashes.get((int) before.settled()).hex(),
-            ConfigurationDelta.between(before.configuration(), next));
+            changes);
   }
 
   /**
@@ -87,13 +92,15 @@ public final class OwnerConsent {
       return List.of(); // A commit does only what its order says, and that had the consent.
     }
     List<OwnerConsent> needed = new ArrayList<>();
+    Lazy<ConfigurationDelta> changes =
+        new Lazy<>(() -> ConfigurationDelta.between(before.configuration(), next));
     List<String> builds =
         Feature.VOTED_CONSENTS.in(version) ? Widening.builds(before, next) : List.of();
     Map<String, List<String>> cards =
         Feature.CARD_REQUESTS.in(version) ? Widening.requestingCards(before, next) : Map.of();
     for (KeyRecord record :
         builds.isEmpty() && cards.isEmpty()
-            ? AffectedKeys.of(before.configuration(), next)
+            ? AffectedKeys.ignoringExpiry(before.configuration(), next)
             : next.keyRecords()) {
       Ring.KeySet key = before.keys.get(record.name());
       if (key != null && before.settings(key.name()).ownerConsent()) {
@@ -101,7 +108,7 @@ public final class OwnerConsent {
         reasons.addAll(builds);
         reasons.addAll(cards.getOrDefault(key.name(), List.of()));
         if (!reasons.isEmpty()) {
-          needed.add(new OwnerConsent(before, key, next, reasons));
+          needed.add(new OwnerConsent(before, key, next, changes.get(), reasons));
         }
       }
     }

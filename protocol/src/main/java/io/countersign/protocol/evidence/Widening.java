@@ -69,7 +69,10 @@ final class Widening {
   static List<String> of(RingView before, Configuration after, KeyRecord key) {
     Widening widening = new Widening(before, after, key);
     widening.approvers(content -> Roster.of(content).entitled(key.name()));
-    widening.approvers(content -> CustodyEffects.approvers(content, key.name()));
+    if (before.policy.custody().reshare(key.name()).isPresent()
+        || after.policy().custody().reshare(key.name()).isPresent()) {
+      widening.approvers(content -> CustodyEffects.approvers(content, key.name()));
+    }
     widening.delegations();
     widening.requesters();
     widening.services();
@@ -103,7 +106,9 @@ final class Widening {
     entitled.apply(before).forEach(agent -> known.add(card(agent)));
     for (RingRecord.AgentEntry agent : entitled.apply(after)) {
       if (known.contains(card(agent))) {
-        noteIf(hasWiderRules(agent.name()), "the machine " + agent.name() + " gets other rules");
+        if (hasWiderRules(agent.name())) {
+          reasons.add("the machine " + agent.name() + " gets other rules");
+        }
       } else {
         reasons.add(
             "a new card or right lets %s approve at %s".formatted(agent.name(), agent.device()));
@@ -118,6 +123,9 @@ final class Widening {
   private void delegations() {
     Delegations was = before.policy().delegations();
     Delegations is = after.policy().delegations();
+    if (is.equals(was) && is.roles().isEmpty()) {
+      return;
+    }
     Stream.concat(
             Roster.of(after).entitled(key).stream(), CustodyEffects.approvers(after, key).stream())
         .map(RingRecord.AgentEntry::name)
@@ -322,6 +330,9 @@ final class Widening {
 
   /** A copy gives its custodians a share, a machine's card, or a requester's identity. */
   private void copies() {
+    if (after.policy().custody().copies().equals(before.policy().custody().copies())) {
+      return;
+    }
     Set<String> parties = new HashSet<>(record.quorums().keySet());
     for (RingRecord.AgentEntry agent : CustodyEffects.approvers(after, key)) {
       parties.add(agent.device());

@@ -39,6 +39,9 @@ class AffectedKeysTest extends PeopleRingFixture {
     for (Configuration after : changes()) {
       List<KeyRecord> affected = AffectedKeys.of(before, after);
       for (KeyRecord key : after.keyRecords()) {
+        if (!AffectedKeys.ignoringExpiry(before, after).contains(key)) {
+          assertThat(Widening.of(ring.view(), after, key)).isEmpty();
+        }
         if (!affected.contains(key)) {
           leftOut++;
           assertThat(Widening.of(ring.view(), after, key)).isEmpty();
@@ -98,6 +101,9 @@ class AffectedKeysTest extends PeopleRingFixture {
   private static List<AgentEntry> variants(AgentEntry a) {
     return List.of(
         a.revokedNow(),
+        a.until(1),
+        a.until(a.notAfter() + 1),
+        a.until(a.notAfter() + 1).entitled(MAIN, true),
         a.entitled(MAIN, !a.keys().contains(MAIN)),
         a.entitled(SWA, !a.keys().contains(SWA)),
         new AgentEntry(a.name(), a.device(), a.node(), "00", a.notAfter(), false, a.keys()),

@@ -3,6 +3,7 @@ package io.countersign.protocol.evidence;
 import static io.countersign.protocol.evidence.RingRecord.SWA;
 import static io.countersign.protocol.testing.TestRing.MAIN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.evidence.RingRecord.AgentEntry;
 import io.countersign.protocol.evidence.internal.change.AffectedKeys;
@@ -21,10 +22,11 @@ import org.junit.jupiter.api.Test;
 /** Tests that a record costs little for the approvers and keys that it leaves alone. */
 class RingGrowthTest extends PeopleRingFixture {
   @Test
-  void anUnchangedApproverCostsUnderAKilobyteInEachRecord() {
+  void aRecordCopiesNoIndexEntryOfAnUnchangedApprover() {
     long perApprover = (workOfRevocation(500) - workOfRevocation(50)) / 450;
 
-    assertThat(perApprover).isLessThan(1024);
+    // Each array of references takes 4 bytes for an approver, and each hash map about 40.
+    assertThat(perApprover).isLessThan(100);
   }
 
   private long workOfRevocation(int more) {
@@ -43,6 +45,25 @@ class RingGrowthTest extends PeopleRingFixture {
             content(ring.record().parties(), agents, ring.policy()).record(), ring.hash());
     Configuration next = RingChange.of(new Ring(first)).revoke("more-0").configuration(now);
     return Work.of(() -> first.next(next, Octets.EMPTY, AccessPolicy.RECORD_VERSION));
+  }
+
+  @Test
+  void aChangedEntryCannotTakeTheCardOfAnEarlierOrALaterOne() {
+    for (int other : List.of(0, 2)) {
+      List<AgentEntry> agents = new ArrayList<>(ring.record().agents());
+      AgentEntry was = agents.get(1);
+      String card = agents.get(other).userKey();
+      agents.set(
+          1,
+          new AgentEntry(
+              was.name(), was.device(), was.node(), card, was.notAfter(), false, was.keys()));
+      RingRecord record = content(ring.record().parties(), agents, ring.policy()).record();
+      Configuration next =
+          new Configuration(RingSuccession.following(ring.view(), record), ring.policy());
+
+      assertThatThrownBy(() -> ring.view().next(next, Octets.EMPTY, AccessPolicy.RECORD_VERSION))
+          .hasMessageContaining("have the same card");
+    }
   }
 
   @Test
@@ -72,6 +93,16 @@ class RingGrowthTest extends PeopleRingFixture {
     assertThat(affected(change().put(rights("ada", "device-1", List.of(SWA))))).contains(MAIN);
     assertThat(affected(change().deleteKey(MAIN))).isEmpty();
     assertThat(affected(change().revoke(TestRing.VISITOR))).containsExactly(SWA, MAIN);
+  }
+
+  @Test
+  void aRenewalAffectsKeysOnlyWhereExpiryCounts() {
+    AgentEntry first = ring.record().agents().get(0);
+    RingChange renewal = change().put(first.until(first.notAfter() + 1));
+
+    assertThat(affected(renewal)).isNotEmpty();
+    assertThat(AffectedKeys.ignoringExpiry(ring.configuration(), renewal.configuration(now)))
+        .isEmpty();
   }
 
   @Test

@@ -27,7 +27,7 @@ final class Consequences {
   private Consequences() {}
 
   static List<Change> between(Configuration before, Configuration after) {
-    List<KeyRecord> affected = AffectedKeys.of(before, after);
+    List<KeyRecord> affected = AffectedKeys.ignoringExpiry(before, after);
     Set<String> names = affected.stream().map(KeyRecord::name).collect(Collectors.toSet());
     Map<Seat, Need> old =
         needs(

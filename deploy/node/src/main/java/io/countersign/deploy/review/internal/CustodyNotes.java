@@ -29,7 +29,7 @@ final class CustodyNotes {
 
   static List<Change> between(Configuration before, Configuration after) {
     CustodyNotes notes = new CustodyNotes(before.policy().custody(), after.policy().custody());
-    for (KeyRecord key : AffectedKeys.of(before, after)) {
+    for (KeyRecord key : AffectedKeys.ignoringExpiry(before, after)) {
       before.key(key.name()).ifPresent(last -> notes.ended(last, key));
       notes.resharing(key);
       notes.unlock(key.name());

@@ -134,6 +134,9 @@ public final class Roster {
    * @param usable selects the holders who may act
    */
   public int distinct(Collection<String> approvers, Predicate<RingRecord.AgentEntry> usable) {
+    if (content.policy().delegations().roles().isEmpty()) {
+      return new HashSet<>(approvers).size();
+    }
     Map<String, List<String>> candidates = new HashMap<>();
     for (String name : approvers) {
       candidates.put(

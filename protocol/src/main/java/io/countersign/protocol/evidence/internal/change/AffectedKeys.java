@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.form.Index;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,16 @@ public final class AffectedKeys {
    * registrations, people and key entries changed.
    */
   public static List<KeyRecord> of(Configuration before, Configuration after) {
+    return find(before, after, true);
+  }
+
+  /** Like {@link #of}, for a comparison that does not read when cards expire. */
+  public static List<KeyRecord> ignoringExpiry(Configuration before, Configuration after) {
+    return find(before, after, false);
+  }
+
+  private static List<KeyRecord> find(
+      Configuration before, Configuration after, boolean expiryCounts) {
     List<RingRecord.AgentEntry> were = before.record().agents();
     List<RingRecord.AgentEntry> are = after.record().agents();
     AccessPolicy was = before.policy();
@@ -39,7 +50,8 @@ public final class AffectedKeys {
       RingRecord.AgentEntry agent = are.get(at);
       RingRecord.AgentEntry old = at < were.size() ? were.get(at) : agent;
       if (at >= were.size()
-          || !Objects.equals(old, agent)
+          || (!Objects.equals(old, agent)
+              && (expiryCounts || !old.until(agent.notAfter()).equals(agent)))
           || (people.contains(agent.name()) && was.kind(agent.name()) != is.kind(agent.name()))) {
         if (holdsRole(is, old) || holdsRole(is, agent)) {
           return after.keyRecords();
@@ -50,10 +62,8 @@ public final class AffectedKeys {
     }
     List<RingRecord.KeyEntry> known = before.record().keys();
     List<RingRecord.KeyEntry> keys = after.record().keys();
-    for (int at = 0; at < keys.size(); at++) {
-      if (at >= known.size() || !known.get(at).equals(keys.get(at))) {
-        affected.add(keys.get(at).metadata().name());
-      }
+    for (int at : Index.differing(known, keys)) {
+      affected.add(keys.get(at).metadata().name());
     }
     return after.keyRecords().stream().filter(key -> affected.contains(key.name())).toList();
   }
