@@ -26,7 +26,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
-import io.countersign.protocol.evidence.internal.limits.LimitTerms;
+import io.countersign.protocol.evidence.internal.limits.LimitText;
 import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CertificateType;
@@ -359,7 +359,7 @@ final class CaRoutes {
                     dates.chainEnds().getOrDefault(key, 0L),
                     dates.thisUpdates().getOrDefault(key, 0L),
                     dates.nextUpdates().getOrDefault(key, 0L),
-                    LimitTerms.described(ring.policy().limits(key)),
+                    LimitText.described(ring.policy().limits(key)),
                     ring.key(key).orElseThrow().record().threshold(),
                     ready));
   }

@@ -6,7 +6,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.key.SigningModes;
-import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.member.MemberCertificate;
 import io.countersign.protocol.internal.policy.SigningRule;
@@ -183,7 +183,7 @@ public final class EvidenceCheck {
         findings,
         approvers,
         mandate.map(one -> cover(one, use.orElseThrow().slot())),
-        JobRequests.facts(mandate.map(Mandate::parent).orElse(request)),
+        JobFacts.facts(mandate.map(Mandate::parent).orElse(request)),
         Release.refusals(file.log()));
   }
 

@@ -13,8 +13,8 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.oidc.IdToken;
+import io.countersign.protocol.evidence.internal.oidc.JobBinding;
 import io.countersign.protocol.evidence.internal.oidc.JobCredential;
-import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -37,7 +37,7 @@ public final class MockIssuer {
     /** Returns a bound request that is valid for a day. */
     public SignedRequest request(byte[] document, Instant from) {
       return sign(
-          JobRequests.bound(
+          JobBinding.bound(
               new SigningRequest(
                   1,
                   TestRing.MAIN,
@@ -56,7 +56,7 @@ public final class MockIssuer {
     }
 
     public SignedRequest sign(SigningRequest request) {
-      return JobRequests.sign(request, credential, key::sign);
+      return JobBinding.sign(request, credential, key::sign);
     }
   }
 

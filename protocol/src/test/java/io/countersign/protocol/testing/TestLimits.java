@@ -2,7 +2,7 @@ package io.countersign.protocol.testing;
 
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.internal.limits.Bound;
-import io.countersign.protocol.evidence.internal.limits.LimitTerms;
+import io.countersign.protocol.evidence.internal.limits.LimitText;
 import io.countersign.protocol.internal.policy.TimeStampAttributes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public final class TestLimits {
       }
     }
     return new AccessPolicy.Limits(
-        TestRing.MAIN, LimitTerms.normalized(permitted), LimitTerms.normalized(excluded), bounds);
+        TestRing.MAIN, LimitText.normalized(permitted), LimitText.normalized(excluded), bounds);
   }
 
   /** A TBSCertificate, at first for a day from the given time. */

@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
@@ -40,7 +41,7 @@ final class Entries {
     SigningRequest request = signed.request();
     Optional<SignedRequest> mandate =
         all(events, RequestEvent.Covered.class).findFirst().map(cover -> parsed(cover.mandate()));
-    Map<String, String> job = JobRequests.facts(signed);
+    Map<String, String> job = JobFacts.facts(signed);
     RequestEvent last = events.get(events.size() - 1);
     return new HistoryEntry(
         signed.id().hex(),
@@ -55,7 +56,7 @@ final class Entries {
         request.size(),
         request.digest(),
         request.note().isEmpty() ? mandate.map(m -> m.request().note()).orElse("") : request.note(),
-        job.isEmpty() ? mandate.map(JobRequests::facts).orElse(job) : job,
+        job.isEmpty() ? mandate.map(JobFacts::facts).orElse(job) : job,
         mandate.map(one -> one.id().hex()).orElse(""),
         approvals(events),
         refusals(events),

@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.history;
 
 import io.countersign.coordinator.internal.history.HistoryEntry.Decision;
-import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import java.time.Instant;
 import java.util.List;
 import java.util.TreeMap;
@@ -52,7 +52,7 @@ public final class HistoryCsv {
             entry.size() < 0 ? "" : Long.toString(entry.size()),
             text(entry.digest()),
             text(entry.note()),
-            text(JobRequests.line(new TreeMap<>(entry.job()))),
+            text(JobFacts.line(new TreeMap<>(entry.job()))),
             text(entry.under()),
             text(joined(entry.approvals().stream().map(Decision::who))),
             text(joined(entry.refusals().stream().map(no -> no.who() + ": " + no.text()))),

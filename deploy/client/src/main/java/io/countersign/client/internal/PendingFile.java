@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -160,7 +161,7 @@ public record PendingFile(Map<String, String> subject, String request, List<Prep
   public SignedRequest verifiedRequest(Ring ring, String requester, String key, Path file) {
     SignedRequest signed;
     try {
-      SignedRequest read = JobRequests.unverified(request);
+      SignedRequest read = JobFacts.unverified(request);
       boolean ofJob =
           JobRequests.isSignedByJob(read.jws())
               && JobRequests.identity(ring.policy(), requester).isPresent();

@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.oidc.JobBinding;
 import io.countersign.protocol.evidence.internal.oidc.JobCall;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.evidence.internal.request.MandateEnd;
@@ -309,7 +310,7 @@ public final class PendingRequests {
                     .filter(
                         any -> RequestKind.of(request).signsFiles() && takesSubjects.getAsBoolean())
                     .orElse(null));
-    return sign(job == null ? noted : JobRequests.bound(noted, job.credential()));
+    return sign(job == null ? noted : JobBinding.bound(noted, job.credential()));
   }
 
   /** Returns a request that verifies as this requester's and, for a CI job, as its run's. */
@@ -349,14 +350,14 @@ public final class PendingRequests {
   /** Returns a CI job's new request with its validity moved, so that it begins at this time. */
   SignedRequest beginningAt(SignedRequest made, Instant start) {
     return sign(
-        JobRequests.bound(
+        JobBinding.bound(
             made.request(), Objects.requireNonNull(job).credential(), start.getEpochSecond()));
   }
 
   /** Signs a request as this requester, without storing it. */
   SignedRequest sign(SigningRequest request) {
     return job != null
-        ? JobRequests.sign(request, job.credential(), author.key())
+        ? JobBinding.sign(request, job.credential(), author.key())
         : author.sign(request);
   }
 

@@ -6,7 +6,7 @@ import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.MachineRule;
-import io.countersign.protocol.evidence.internal.limits.LimitTerms;
+import io.countersign.protocol.evidence.internal.limits.LimitText;
 import io.countersign.protocol.internal.policy.RuleText;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +55,7 @@ final class PolicyLines {
       }
     }
     for (AccessPolicy.Limits one : policy.limits()) {
-      LimitTerms.described(one)
+      LimitText.described(one)
           .forEach(
               (label, value) ->
                   lines.add("limit of key %s: %s %s".formatted(one.name(), label, value)));

@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
+import io.countersign.protocol.evidence.internal.limits.LimitText;
 import io.countersign.protocol.internal.record.Safeguards;
 import io.countersign.protocol.internal.unlock.Keepers;
 import java.nio.file.Path;
@@ -260,7 +261,7 @@ final class AccessFields {
           "the limits of key %s: permit is empty: list names, or leave it out to permit all"
               .formatted(Name.printable(key)));
     }
-    return parsed(key, () -> LimitTerms.normalized(typed)).orElse(List.of());
+    return parsed(key, () -> LimitText.normalized(typed)).orElse(List.of());
   }
 
   private <T> Optional<T> parsed(String key, Supplier<T> parser) {

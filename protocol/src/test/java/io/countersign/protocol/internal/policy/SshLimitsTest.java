@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
+import io.countersign.protocol.evidence.internal.limits.LimitText;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.ed25519.Point;
 import io.countersign.protocol.internal.ssh.SshCertificate;
@@ -70,14 +71,14 @@ class SshLimitsTest {
 
     assertThat(limits.permitted()).allMatch(rule -> rule.matches("ssh-user:[\\w.@+$-]{1,255}"));
     assertThat(LimitTerms.problem(limits, List.of("ssh"))).isEmpty();
-    assertThat(LimitTerms.described(limits))
+    assertThat(LimitText.described(limits))
         .containsEntry("permit", "ssh-user:corp\\josé$, ssh-user:$\\, ssh-user:ada");
   }
 
   @Test
   void oneRuleIsNeverShownAsAnother() {
     for (String rule : List.of("ssh-user:a$$002cb", "ssh-user:$$0072oot", "ssh-user:a$$200b")) {
-      assertThat(LimitTerms.described(limits("-" + rule))).containsEntry("exclude", rule);
+      assertThat(LimitText.described(limits("-" + rule))).containsEntry("exclude", rule);
     }
   }
 }

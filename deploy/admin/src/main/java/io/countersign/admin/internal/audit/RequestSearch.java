@@ -9,7 +9,7 @@ import io.countersign.coordinator.internal.history.HistoryPage;
 import io.countersign.coordinator.internal.history.HistoryQuery;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.SafeText;
-import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.internal.subject.NamedFile;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,7 +90,7 @@ public record RequestSearch(HistoryQuery query, long most, String after, Listene
     NamedFile file = entry.file();
     add(lines, "file", file == null || file.format().isEmpty() ? "" : file.text());
     add(lines, "note", entry.note());
-    add(lines, "CI job", JobRequests.line(new TreeMap<>(entry.job())));
+    add(lines, "CI job", JobFacts.line(new TreeMap<>(entry.job())));
     add(lines, "under", entry.under());
     add(
         lines,

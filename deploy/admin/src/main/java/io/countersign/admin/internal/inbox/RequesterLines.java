@@ -3,7 +3,7 @@ package io.countersign.admin.internal.inbox;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,9 +18,9 @@ final class RequesterLines {
     if (!request.note().isEmpty()) {
       lines.add("note      " + request.requester() + " says: " + SafeText.quoted(request.note()));
     }
-    Map<String, String> job = JobRequests.facts(signed);
+    Map<String, String> job = JobFacts.facts(signed);
     if (!job.isEmpty()) {
-      lines.add("CI job    " + SafeText.line(JobRequests.line(job)));
+      lines.add("CI job    " + SafeText.line(JobFacts.line(job)));
     }
     return lines;
   }

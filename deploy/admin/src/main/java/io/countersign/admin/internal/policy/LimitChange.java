@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
+import io.countersign.protocol.evidence.internal.limits.LimitText;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -39,8 +40,8 @@ public record LimitChange(
       Map<String, Integer> bounds = new HashMap<>();
       typed.forEach((bound, text) -> bounds.put(bound.label(), bound.parse(text)));
       return new LimitChange(
-          LimitTerms.normalized(permit),
-          LimitTerms.normalized(exclude),
+          LimitText.normalized(permit),
+          LimitText.normalized(exclude),
           bounds,
           clear.stream().flatMap(label -> labels(label.strip()).stream()).toList());
     } catch (IllegalArgumentException e) {

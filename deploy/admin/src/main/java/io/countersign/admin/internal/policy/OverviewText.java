@@ -4,7 +4,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Services;
-import io.countersign.protocol.evidence.internal.limits.LimitTerms;
+import io.countersign.protocol.evidence.internal.limits.LimitText;
 import io.countersign.protocol.internal.policy.RuleText;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -132,7 +132,7 @@ public final class OverviewText {
                         onOff(row.ownerConsent()),
                         row.unlock()),
                 "  " + row.smallestSets()));
-    LimitTerms.described(row.limits())
+    LimitText.described(row.limits())
         .forEach((label, value) -> lines.add("  limit " + label + ": " + value));
     return lines;
   }

@@ -6,7 +6,7 @@ import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
-import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.evidence.internal.oidc.TokenClaims;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
@@ -85,7 +85,7 @@ public final class Demands {
       return List.of();
     }
     String approved = verified.use().map(Use::parent).orElse(verified.signedRequest());
-    return unmet(report, JobRequests.claims(JobRequests.unverified(approved)));
+    return unmet(report, JobFacts.claims(JobFacts.unverified(approved)));
   }
 
   List<String> unmet(EvidenceReport report, Optional<TokenClaims> job) {

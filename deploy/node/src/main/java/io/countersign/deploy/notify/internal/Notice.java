@@ -6,7 +6,7 @@ import io.countersign.deploy.review.internal.Headline;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.MayLack;
-import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.internal.subject.NamedFile;
 import java.time.Instant;
 import java.util.Collections;
@@ -120,7 +120,7 @@ public record Notice(
         outcome,
         headline.text(),
         request.note(),
-        JobRequests.facts(signed),
+        JobFacts.facts(signed),
         links,
         refusedBy,
         reason,

@@ -14,7 +14,7 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.change.ChangedApprovers;
-import io.countersign.protocol.evidence.internal.limits.LimitTerms;
+import io.countersign.protocol.evidence.internal.limits.LimitText;
 import io.countersign.protocol.internal.link.RetiredLinkKeys;
 import io.countersign.protocol.internal.policy.RuleText;
 import io.countersign.protocol.internal.unwrap.DomainRoots;
@@ -398,7 +398,7 @@ final class Entries {
 
   private void limits(AccessPolicy.Limits limits) {
     Fields fields = entry("key", limits.name());
-    LimitTerms.described(limits).forEach((label, value) -> fields.put("limit " + label, value));
+    LimitText.described(limits).forEach((label, value) -> fields.put("limit " + label, value));
   }
 
   private void guard(GuardPolicy guard) {

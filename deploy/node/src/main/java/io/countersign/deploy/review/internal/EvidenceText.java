@@ -2,7 +2,7 @@ package io.countersign.deploy.review.internal;
 
 import io.countersign.coordinator.internal.survival.AcceptedLoss;
 import io.countersign.protocol.evidence.internal.form.Remarks;
-import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
@@ -38,7 +38,7 @@ public final class EvidenceText {
         .filter(file -> !file.format().isEmpty())
         .ifPresent(file -> lines.add("the requester names the file " + file.text()));
     if (!report.job().isEmpty()) {
-      lines.add("CI job: " + JobRequests.line(report.job()));
+      lines.add("CI job: " + JobFacts.line(report.job()));
     }
     String requester = found.request().requester();
     note(requester, found.request().note()).ifPresent(lines::add);

@@ -1,7 +1,7 @@
 package io.countersign.deploy.review.internal;
 
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,7 @@ public record RequestLinks(List<Link> token, List<String> note) {
    */
   public static RequestLinks of(SignedRequest signed) {
     return new RequestLinks(
-        JobRequests.claims(signed).map(claims -> ofJob(claims::text)).orElse(List.of()),
+        JobFacts.claims(signed).map(claims -> ofJob(claims::text)).orElse(List.of()),
         inNote(signed.request().note()));
   }
 

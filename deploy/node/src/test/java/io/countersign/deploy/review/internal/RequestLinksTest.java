@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.oidc.JobBinding;
 import io.countersign.protocol.testing.MockIssuer;
 import io.countersign.protocol.testing.TestRing;
 import java.io.File;
@@ -56,7 +56,7 @@ class RequestLinksTest {
         job.sign(job.request(new byte[1], now).request().withNote("See https://example.org/2.4."));
 
     assertThat(
-            RequestLinks.of(job.sign(JobRequests.bound(unbound.request(), job.credential())))
+            RequestLinks.of(job.sign(JobBinding.bound(unbound.request(), job.credential())))
                 .lines())
         .map(String::strip)
         .containsExactly(

@@ -4,17 +4,15 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.internal.NameRule;
-import io.countersign.protocol.evidence.internal.SshNames;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Validates, compares and describes the limits of a key. */
+/** Validates and compares the limits of a key. */
 public final class LimitTerms {
   public static final String PERMIT = "permit";
   public static final String EXCLUDE = "exclude";
@@ -108,15 +106,6 @@ public final class LimitTerms {
     }
   }
 
-  /**
-   * Returns name rules as records hold them.
-   *
-   * @throws IllegalArgumentException if one is malformed
-   */
-  public static List<String> normalized(List<String> typed) {
-    return typed.stream().map(rule -> NameRule.parse(rule).text()).distinct().toList();
-  }
-
   /** Returns one clause for each limit that allows more than before. Unclear cases count. */
   public static List<String> relaxed(AccessPolicy.Limits was, AccessPolicy.Limits is) {
     List<String> reasons = new ArrayList<>();
@@ -168,38 +157,5 @@ public final class LimitTerms {
 
   private static boolean hasSubject(List<NameRule> rules) {
     return rules.stream().anyMatch(NameRule.Subject.class::isInstance);
-  }
-
-  /** Returns the limits that are set, as text by label. */
-  public static Map<String, String> described(AccessPolicy.Limits limits) {
-    Map<String, String> fields = new LinkedHashMap<>();
-    fields.put(PERMIT, quoted(limits.permitted()));
-    fields.put(EXCLUDE, quoted(limits.excluded()));
-    fields.values().removeIf(String::isEmpty);
-    Stream.of(Bound.values())
-        .forEach(
-            bound ->
-                bound.in(limits).ifPresent(value -> fields.put(bound.label(), bound.text(value))));
-    return fields;
-  }
-
-  /** Quotes the rules that are free text, so that one cannot pass for several. */
-  private static String quoted(List<String> rules) {
-    return String.join(
-        ", ",
-        rules.stream()
-            .map(
-                rule ->
-                    rule.startsWith(NameRule.SUBJECT)
-                        ? '"' + rule.replace("\\", "\\\\").replace("\"", "\\\"") + '"'
-                        : shown(rule))
-            .toList());
-  }
-
-  private static String shown(String rule) {
-    int value = rule.indexOf(':') + 1;
-    return rule.startsWith("ssh-")
-        ? rule.substring(0, value) + SshNames.unescaped(rule.substring(value))
-        : rule;
   }
 }

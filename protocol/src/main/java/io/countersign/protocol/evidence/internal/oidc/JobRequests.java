@@ -3,7 +3,6 @@ package io.countersign.protocol.evidence.internal.oidc;
 import static io.countersign.protocol.evidence.internal.oidc.TokenClaims.require;
 
 import io.countersign.protocol.evidence.AccessPolicy;
-import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Purposes;
@@ -16,10 +15,8 @@ import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * The signing requests of CI jobs. A request is <i>bound</i> if its nonce is derived from its
@@ -33,7 +30,7 @@ public final class JobRequests {
   /** How long a request may outlive its token. */
   static final Duration LONGEST_WAIT = Duration.ofDays(30);
 
-  private static final int NONCE_DIGITS = 32;
+  static final int NONCE_DIGITS = 32;
   private static final String START =
       Jws.unsigned("ES256", SigningRequest.TYPE, JobCredential.KEY_ID, new byte[0]).input();
 
@@ -53,53 +50,10 @@ public final class JobRequests {
         text, SigningRequest.TYPE, text.startsWith(START) ? MAX_CHARS : SignedRequest.MAX_CHARS);
   }
 
-  /** Reads any request, and verifies nothing. */
-  public static SignedRequest unverified(String text) {
-    Jws jws = parse(text);
-    return new SignedRequest(jws, SignedRequest.again(text), jws.payloadSha256());
-  }
-
   /** Returns true if only {@link #verify} can accept this request. */
   public static boolean applies(SignedRequest signed, Ring ring) {
     return isSignedByJob(signed.jws())
         || identity(ring.policy(), signed.request().requester()).isPresent();
-  }
-
-  /** Returns the request with the nonce that binds it to a credential. */
-  public static SigningRequest bound(SigningRequest request, JobCredential job) {
-    return bound(request, job, request.notBefore());
-  }
-
-  /** Does the same, and moves the request's validity so that it begins at this second. */
-  public static SigningRequest bound(SigningRequest request, JobCredential job, long start) {
-    byte[] blank = Json.write(with(request, start, "0".repeat(NONCE_DIGITS)));
-    return with(
-        request, start, Octets.of(job.after(blank)).sha256().hex().substring(0, NONCE_DIGITS));
-  }
-
-  private static SigningRequest with(SigningRequest r, long start, String nonce) {
-    return new SigningRequest(
-        r.v(),
-        r.key(),
-        r.purpose(),
-        r.alg(),
-        r.mode(),
-        r.digest(),
-        r.size(),
-        r.name(),
-        r.form(),
-        r.requester(),
-        start,
-        start + r.notAfter() - r.notBefore(),
-        nonce,
-        r.note(),
-        r.loseKeys(),
-        r.subject());
-  }
-
-  public static SignedRequest sign(SigningRequest request, JobCredential job, Jws.Signer key) {
-    Jws jws = job.sign(SigningRequest.TYPE, request, key);
-    return new SignedRequest(jws, request, jws.payloadSha256());
   }
 
   /**
@@ -151,7 +105,7 @@ public final class JobRequests {
         "the request was not made by the job that signed it");
   }
 
-  private static boolean isBound(SignedRequest signed, JobCredential job) {
+  static boolean isBound(SignedRequest signed, JobCredential job) {
     String nonce = signed.request().nonce();
     String blank =
         new String(signed.jws().payload().toByteArray(), StandardCharsets.UTF_8)
@@ -160,28 +114,5 @@ public final class JobRequests {
         .sha256()
         .hex()
         .startsWith(nonce);
-  }
-
-  /**
-   * Returns repository, branch, commit and more of a verified, bound request; otherwise nothing.
-   */
-  public static Map<String, String> facts(SignedRequest signed) {
-    return claims(signed).map(TokenClaims::facts).orElse(Map.of());
-  }
-
-  /** Returns the token's claims of a verified, bound request; otherwise nothing. */
-  public static Optional<TokenClaims> claims(SignedRequest signed) {
-    return Optional.of(signed.jws())
-        .filter(JobRequests::isSignedByJob)
-        .map(JobCredential::signerOf)
-        .filter(job -> isBound(signed, job))
-        .map(JobCredential::claims);
-  }
-
-  /** Returns {@link #facts} as one line. */
-  public static String line(Map<String, String> facts) {
-    return facts.entrySet().stream()
-        .map(fact -> fact.getKey() + " " + fact.getValue())
-        .collect(Collectors.joining(", "));
   }
 }

@@ -72,7 +72,7 @@ class JobRequestsTest {
     SignedRequest signed =
         SignedRequest.verified(
             request(Map.of()).jws().text(), RingState.decodeTrusted(RingState.encode(ring)));
-    assertThat(JobRequests.line(JobRequests.facts(signed)))
+    assertThat(JobFacts.line(JobFacts.facts(signed)))
         .startsWith("repository acme/app, branch main, commit " + MockIssuer.COMMIT);
   }
 
@@ -96,7 +96,7 @@ class JobRequestsTest {
             "7",
             "user_login",
             "ada");
-    assertThat(JobRequests.facts(request(claims)))
+    assertThat(JobFacts.facts(request(claims)))
         .containsAllEntriesOf(
             Map.of(
                 "repository",
@@ -269,7 +269,7 @@ class JobRequestsTest {
   void approvalsDoNotPassToAnotherCommit() throws Exception {
     SignedRequest moved =
         ISSUER.job(ring, now, Map.of("sha", "other")).sign(request(Map.of()).request());
-    assertThat(JobRequests.facts(moved)).isEmpty();
+    assertThat(JobFacts.facts(moved)).isEmpty();
     fails(
         () -> SignedApproval.verified("", moved, ring, ring.parties(Role.DEVICE).get(0), now),
         "oidc:binding");

@@ -11,7 +11,7 @@ import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.Bound;
-import io.countersign.protocol.evidence.internal.limits.LimitTerms;
+import io.countersign.protocol.evidence.internal.limits.LimitText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -162,7 +162,7 @@ public final class LimitsCommand implements Callable<Integer> {
       return;
     }
     Console.print("key " + limits.name() + (limits.isEmpty() ? " has no limits" : ""));
-    LimitTerms.described(limits)
+    LimitText.described(limits)
         .forEach(
             (label, value) -> Console.print(SafeText.line("  %-18s %s".formatted(label, value))));
   }
