@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.rehearsal.Answer;
 import io.countersign.protocol.internal.rehearsal.CardProof;
 import io.countersign.protocol.internal.rehearsal.Question;
+import io.countersign.protocol.internal.unlock.OffersAtCard;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.internal.unlock.UnlockOffer;
@@ -38,10 +39,10 @@ final class CardAnswers {
       throw new EvidenceException(
           CHECK, "this request may not open a share of key " + request.key());
     }
-    UnlockOffer verified = UnlockOffer.verified(offer, ring, device, request.key());
+    UnlockOffer verified = OffersAtCard.verified(offer, ring, device, request.key());
     return CardAgreement.of(card)
         .filter(key -> verified.asks(card.name(), key))
-        .map(key -> verified.answer(signed.id(), card.name(), key))
+        .map(key -> OffersAtCard.answer(verified, signed.id(), card.name(), key))
         .orElseThrow(
             () ->
                 new EvidenceException(

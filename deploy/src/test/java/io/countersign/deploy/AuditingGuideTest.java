@@ -51,7 +51,7 @@ class AuditingGuideTest {
 
   /** The holders whose secrets are those of a lock. */
   private static final Set<String> LOCK_KEYS =
-      Set.of("CapsuleOpening", "UnlockGroup", "UnlockOffer");
+      Set.of("CapsuleOpening", "UnlockGroup", "OffersAtCard");
 
   /** The holders whose secrets protect nothing. Any holder in neither set counts as a real one. */
   private static final Set<String> DISPOSABLE =

@@ -11,9 +11,9 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.unlock.OffersAtCard;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
-import io.countersign.protocol.internal.unlock.UnlockOffer;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.thresholdrsa.DealtShare;
@@ -206,8 +206,11 @@ final class LockedDevice {
 
   /** Returns a card's answer to the current offer. */
   UnlockAnswer answer(SignedRequest request, String name) {
-    return UnlockOffer.verified(state().offer(), ring, SELF, request.request().key())
-        .answer(request.id(), name, people.agreement(name));
+    return OffersAtCard.answer(
+        OffersAtCard.verified(state().offer(), ring, SELF, request.request().key()),
+        request.id(),
+        name,
+        people.agreement(name));
   }
 
   Unlocking give(SignedRequest request, UnlockAnswer... answers) {

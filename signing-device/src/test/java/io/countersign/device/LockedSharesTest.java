@@ -24,6 +24,7 @@ import io.countersign.protocol.evidence.internal.delegation.Revocation;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.unlock.OffersAtCard;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockOffer;
 import io.countersign.protocol.log.LogEntry;
@@ -141,8 +142,9 @@ class LockedSharesTest {
     }
     device.now = device.now.plus(AnswerBook.GRACE.multipliedBy(2));
     String earlier = device.give(slow.request()).offer();
-    UnlockOffer offer = UnlockOffer.verified(earlier, device.ring, SELF, MAIN);
-    UnlockAnswer bo = offer.answer(slow.request().id(), "bo", device.people.agreement("bo"));
+    UnlockOffer offer = OffersAtCard.verified(earlier, device.ring, SELF, MAIN);
+    UnlockAnswer bo =
+        OffersAtCard.answer(offer, slow.request().id(), "bo", device.people.agreement("bo"));
     device.settle();
     assertThat(device.give(slow.request(), bo).counted()).containsExactly("ada", "bo");
     assertSigns(device, slow);
@@ -156,9 +158,9 @@ class LockedSharesTest {
     assertThat(refusal(device, next).check()).isEqualTo("unlock:answers");
     device.answered(next.request(), "ada", "bo");
     assertSigns(device, next);
-    assertThatThrownBy(() -> UnlockOffer.verified(earlier, device.ring, Bench.device(2), MAIN))
+    assertThatThrownBy(() -> OffersAtCard.verified(earlier, device.ring, Bench.device(2), MAIN))
         .hasMessageContaining("unlock:offer");
-    assertThatThrownBy(() -> UnlockOffer.verified(earlier, device.ring, SELF, SWA))
+    assertThatThrownBy(() -> OffersAtCard.verified(earlier, device.ring, SELF, SWA))
         .hasMessageContaining("unlock:offer");
   }
 

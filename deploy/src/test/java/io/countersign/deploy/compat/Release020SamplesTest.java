@@ -87,6 +87,7 @@ import io.countersign.protocol.internal.licence.Licence;
 import io.countersign.protocol.internal.licence.Licences;
 import io.countersign.protocol.internal.licence.Trust;
 import io.countersign.protocol.internal.sealed.SealedSender;
+import io.countersign.protocol.internal.unlock.OffersAtCard;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.internal.unlock.UnlockOffer;
@@ -480,13 +481,15 @@ class Release020SamplesTest {
 
   @Test
   void theLockedShareOpensWithTwoCards(@TempDir Path opened) throws IOException {
-    UnlockOffer offer = UnlockOffer.verified(samples.text("locked.offer"), ring, "amber", "locked");
+    UnlockOffer offer =
+        OffersAtCard.verified(samples.text("locked.offer"), ring, "amber", "locked");
     Octets request = Octets.ofHex(samples.text("unlock.id"));
     List<UnlockAnswer> answers =
         Stream.of("bo", "cy")
             .map(
                 name ->
-                    offer.answer(request, name, CardAgreement.of(samples.card(name)).orElseThrow()))
+                    OffersAtCard.answer(
+                        offer, request, name, CardAgreement.of(samples.card(name)).orElseThrow()))
             .toList();
     byte[] root = offer.root(request, answers, samples.keys("amber").agreement());
     for (var file : StoredLock.open(shares("amber").resolve("locked.lock"), root).entrySet()) {

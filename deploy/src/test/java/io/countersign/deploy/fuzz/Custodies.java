@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.internal.unlock.AddressedAnswer;
 import io.countersign.protocol.internal.unlock.Keepers;
+import io.countersign.protocol.internal.unlock.OffersAtCard;
 import io.countersign.protocol.internal.unlock.SealedBox;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
@@ -96,7 +97,7 @@ final class Custodies {
             Part.of(
                 Form.JSON,
                 payload ->
-                    UnlockOffer.verified(
+                    OffersAtCard.verified(
                         Scene.by(DEVICE, UnlockOffer.TYPE, payload), ring, DEVICE, TestRing.MAIN),
                 People.payload(offer.text())),
         "unlock-answer",

@@ -4,6 +4,7 @@ import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.SessionKey;
 import io.countersign.protocol.internal.unlock.Keepers;
+import io.countersign.protocol.internal.unlock.OffersAtCard;
 import io.countersign.protocol.internal.unlock.SealedBox;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockGroup;
@@ -76,10 +77,10 @@ final class Offers {
 
   /** Returns a part for an answer's rows, which a card of the group encrypts whatever they are. */
   private Part answerContent() {
-    UnlockOffer offer = UnlockOffer.verified(good(), People.RING, DEVICE, TestRing.MAIN);
+    UnlockOffer offer = OffersAtCard.verified(good(), People.RING, DEVICE, TestRing.MAIN);
     Octets request = Scene.REQUEST.id();
     AgreementKey card = People.CARDS.agreement(CARD);
-    UnlockAnswer good = offer.answer(request, CARD, card);
+    UnlockAnswer good = OffersAtCard.answer(offer, request, CARD, card);
     byte[] context =
         new Enc()
             .text("countersign/unlock-answer")
@@ -123,9 +124,9 @@ final class Offers {
   }
 
   private static void answer(String text) {
-    UnlockOffer offer = UnlockOffer.verified(text, People.RING, DEVICE, TestRing.MAIN);
+    UnlockOffer offer = OffersAtCard.verified(text, People.RING, DEVICE, TestRing.MAIN);
     AgreementKey card = People.CARDS.agreement(CARD);
     Part.accepted(offer.asks(CARD, card));
-    offer.answer(Scene.REQUEST.id(), CARD, card);
+    OffersAtCard.answer(offer, Scene.REQUEST.id(), CARD, card);
   }
 }

@@ -1,28 +1,19 @@
 package io.countersign.protocol.internal.unlock;
 
 import io.countersign.protocol.engine.AgreementKey;
-import io.countersign.protocol.engine.Engines;
-import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.SessionKey;
-import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
-import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.thresholdrsa.Capsule;
 import io.countersign.protocol.thresholdrsa.CapsuleOpening;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
-import io.countersign.protocol.thresholdrsa.DealtShare;
 import io.countersign.protocol.thresholdrsa.Enc;
-import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.ProofOfCorrectness;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
-import io.countersign.protocol.thresholdrsa.Threshold;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,24 +33,22 @@ public final class UnlockOffer {
   /** Maximum length of an offer, in characters. */
   public static final int MAX_CHARS = 1024 * 1024;
 
-  private static final String CHECK = "unlock:offer";
   private static final int VERSION = 1;
 
   /**
    * @param recipient SubjectPublicKeyInfo of a key that exists only in the device's memory
    */
   @ReadsUpTo(VERSION)
-  private record Payload(
-      int v, UnlockGroup group, long counter, Capsule capsule, Octets recipient) {}
+  record Payload(int v, UnlockGroup group, long counter, Capsule capsule, Octets recipient) {}
 
   private final Jws jws;
   private final Octets id;
-  private final Payload payload;
-  private final PublicRecord record;
-  private final SecretArithmetic engine;
-  private final CapsuleOpening opening;
+  final Payload payload;
+  final PublicRecord record;
+  final SecretArithmetic engine;
+  final CapsuleOpening opening;
 
-  private UnlockOffer(Jws jws, Payload payload, SecretArithmetic engine) {
+  UnlockOffer(Jws jws, Payload payload, SecretArithmetic engine) {
     this.jws = jws;
     this.id = jws.payloadSha256();
     this.payload = payload;
@@ -84,44 +73,6 @@ public final class UnlockOffer {
         Jws.sign("ES256", TYPE, serial, Json.write(payload), identity::sign), payload, engine);
   }
 
-  /**
-   * Verifies that an offer is that of this ring's unrevoked device for this key, and verifies its
-   * capsule.
-   *
-   * @throws EvidenceException {@code jws}, {@code unlock:offer}, {@code capsule:proof}
-   */
-  public static UnlockOffer verified(String text, Ring ring, String device, String key) {
-    Ring.Party party =
-        ring.party(device)
-            .filter(found -> found.role() == Role.DEVICE && !found.revoked())
-            .orElseThrow(() -> new EvidenceException(CHECK, "it is not from a device in force"));
-    Jws jws = Jws.parse(text, TYPE, MAX_CHARS);
-    jws.verify("ES256", party.serial(), party::verify, CHECK);
-    Payload payload = Json.read(CHECK, jws.payload().toByteArray(), Payload.class);
-    UnlockGroup group = payload.group();
-    if (!group.ring().equals(ring.genesis())
-        || !group.device().equals(device)
-        || !group.key().equals(key)) {
-      throw new EvidenceException(
-          CHECK, "it is not the offer of %s for key %s of this ring".formatted(device, key));
-    }
-    Keepers keepers = group.keepers();
-    try {
-      keepers.names().forEach(name -> Name.require("agent", name));
-      IdentityPublicKey unused = IdentityPublicKey.fromSpki(payload.recipient().toByteArray());
-      if (keepers.obstacle().isPresent()
-          || group.shares().size() != keepers.cards().size()
-          || !keepers.threshold().equals(new Threshold(group.sharing().t(), group.sharing().n()))) {
-        throw new EvidenceException(CHECK, "its cards do not match its sharing");
-      }
-      return new UnlockOffer(jws, payload, Engines.best());
-    } catch (CheckFailed failed) {
-      throw new EvidenceException(failed.check(), failed.detail());
-    } catch (IllegalArgumentException malformed) {
-      throw new EvidenceException(CHECK, String.valueOf(malformed.getMessage()));
-    }
-  }
-
   /** Returns the compact JWS. */
   public String text() {
     return jws.text();
@@ -144,33 +95,6 @@ public final class UnlockOffer {
   /** Returns true if this card has a share of the group key. */
   public boolean asks(String agent, AgreementKey card) {
     return keepers().cards().contains(new Keepers.Keeper(agent, Octets.of(card.spki())));
-  }
-
-  /**
-   * Computes a card's answer. Call it only for a request that the card approves at this device.
-   *
-   * @param request id of that request; for a batch, the batch's
-   * @throws EvidenceException {@code unlock:card} unless the offer {@link #asks} this card
-   */
-  public UnlockAnswer answer(Octets request, String agent, AgreementKey card) {
-    byte[] context = context(request, agent);
-    List<CapsuleOpening.Part> parts;
-    try (DealtShare dealt = payload.group().open(record, agent, card);
-        KeyShare share = dealt.load(engine)) {
-      parts = opening.parts(share, Octets.of(context));
-    } catch (CheckFailed failed) {
-      throw new EvidenceException(CHECK, "the card's share does not match it: " + failed.check());
-    }
-    ByteBuffer plain = ByteBuffer.allocate(answerBytes());
-    parts.forEach(part -> plain.put(part.y().asBuffer()).put(part.proof().asBuffer()));
-    byte[] recipient = payload.recipient().toByteArray();
-    try (AgreementKey fresh = card.ephemeral();
-        SessionKey key = SessionKey.toRecipient(fresh, card, recipient, fresh.spki(), context)) {
-      return new UnlockAnswer(
-          agent, id, Octets.of(fresh.spki()), Octets.of(key.seal(1, context, plain.array())));
-    } finally {
-      Arrays.fill(plain.array(), (byte) 0);
-    }
   }
 
   /**
@@ -253,12 +177,12 @@ public final class UnlockOffer {
         + ProofOfCorrectness.responseOctets(record.shareBits());
   }
 
-  private int answerBytes() {
+  int answerBytes() {
     return record.phf().size() * (record.modulusOctets() + proofBytes());
   }
 
   /** The offer's id covers device, group, counter, capsule and recipient. */
-  private byte[] context(Octets request, String agent) {
+  byte[] context(Octets request, String agent) {
     return new Enc()
         .text("countersign/unlock-answer")
         .octets(request)

@@ -4,7 +4,8 @@
  * <ul>
  *   <li>{@link Keepers}: the cards that the record entrusts with one device's share of one key.
  *   <li>{@link UnlockGroup}: the device's group key, dealt to those cards.
- *   <li>{@link UnlockOffer}: the device's signed invitation to open its current capsule.
+ *   <li>{@link UnlockOffer}: the device's signed invitation to open its current capsule. {@link
+ *       OffersAtCard} verifies and answers it.
  *   <li>{@link UnlockAnswer}: one card's sealed contribution, for one request; an {@link
  *       AddressedAnswer} adds its device.
  *   <li>{@link UnlockDocument}: the content of a request that only unlocks.

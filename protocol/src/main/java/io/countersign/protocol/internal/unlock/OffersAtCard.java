@@ -1,0 +1,99 @@
+package io.countersign.protocol.internal.unlock;
+
+import io.countersign.protocol.engine.AgreementKey;
+import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.engine.IdentityPublicKey;
+import io.countersign.protocol.engine.SessionKey;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.CapsuleOpening;
+import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.DealtShare;
+import io.countersign.protocol.thresholdrsa.KeyShare;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.Threshold;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+
+/** A card's side of an {@link UnlockOffer}. No device needs it. */
+public final class OffersAtCard {
+  private static final String CHECK = "unlock:offer";
+
+  private OffersAtCard() {}
+
+  /**
+   * Verifies that an offer is that of this ring's unrevoked device for this key, and verifies its
+   * capsule.
+   *
+   * @throws EvidenceException {@code jws}, {@code unlock:offer}, {@code capsule:proof}
+   */
+  public static UnlockOffer verified(String text, Ring ring, String device, String key) {
+    Ring.Party party =
+        ring.party(device)
+            .filter(found -> found.role() == Role.DEVICE && !found.revoked())
+            .orElseThrow(() -> new EvidenceException(CHECK, "it is not from a device in force"));
+    Jws jws = Jws.parse(text, UnlockOffer.TYPE, UnlockOffer.MAX_CHARS);
+    jws.verify("ES256", party.serial(), party::verify, CHECK);
+    UnlockOffer.Payload payload =
+        Json.read(CHECK, jws.payload().toByteArray(), UnlockOffer.Payload.class);
+    UnlockGroup group = payload.group();
+    if (!group.ring().equals(ring.genesis())
+        || !group.device().equals(device)
+        || !group.key().equals(key)) {
+      throw new EvidenceException(
+          CHECK, "it is not the offer of %s for key %s of this ring".formatted(device, key));
+    }
+    Keepers keepers = group.keepers();
+    try {
+      keepers.names().forEach(name -> Name.require("agent", name));
+      IdentityPublicKey unused = IdentityPublicKey.fromSpki(payload.recipient().toByteArray());
+      if (keepers.obstacle().isPresent()
+          || group.shares().size() != keepers.cards().size()
+          || !keepers.threshold().equals(new Threshold(group.sharing().t(), group.sharing().n()))) {
+        throw new EvidenceException(CHECK, "its cards do not match its sharing");
+      }
+      return new UnlockOffer(jws, payload, Engines.best());
+    } catch (CheckFailed failed) {
+      throw new EvidenceException(failed.check(), failed.detail());
+    } catch (IllegalArgumentException malformed) {
+      throw new EvidenceException(CHECK, String.valueOf(malformed.getMessage()));
+    }
+  }
+
+  /**
+   * Computes a card's answer. Call it only for a request that the card approves at this device.
+   *
+   * @param request id of that request; for a batch, the batch's
+   * @throws EvidenceException {@code unlock:card} unless the offer {@link UnlockOffer#asks} this
+   *     card
+   */
+  public static UnlockAnswer answer(
+      UnlockOffer offer, Octets request, String agent, AgreementKey card) {
+    byte[] context = offer.context(request, agent);
+    List<CapsuleOpening.Part> parts;
+    try (DealtShare dealt = offer.payload.group().open(offer.record, agent, card);
+        KeyShare share = dealt.load(offer.engine)) {
+      parts = offer.opening.parts(share, Octets.of(context));
+    } catch (CheckFailed failed) {
+      throw new EvidenceException(CHECK, "the card's share does not match it: " + failed.check());
+    }
+    ByteBuffer plain = ByteBuffer.allocate(offer.answerBytes());
+    parts.forEach(part -> plain.put(part.y().asBuffer()).put(part.proof().asBuffer()));
+    byte[] recipient = offer.payload.recipient().toByteArray();
+    try (AgreementKey fresh = card.ephemeral();
+        SessionKey key = SessionKey.toRecipient(fresh, card, recipient, fresh.spki(), context)) {
+      return new UnlockAnswer(
+          agent,
+          offer.id(),
+          Octets.of(fresh.spki()),
+          Octets.of(key.seal(1, context, plain.array())));
+    } finally {
+      Arrays.fill(plain.array(), (byte) 0);
+    }
+  }
+}
