@@ -144,6 +144,8 @@ public record RingRecord(
   public record KeyEntry(
       String record, List<PublicRecordEntry> families, List<String> holders, boolean deleted) {
     public KeyEntry {
+      // metadata() looks this long text up for every record, and would compare a copy in full.
+      record = record.intern();
       families = List.copyOf(families);
       holders = List.copyOf(holders);
     }
