@@ -59,6 +59,7 @@ public final class Growth {
   private static final LocksView NO_LOCKS = new LocksView(List.of());
   private static final int SIGNATURES = 10;
   private static final int ROUNDS = 2;
+  private static final int CHAIN_ROUNDS = 5;
   private static final int STATE_AGE = 10;
   private static final int QUICK_ROUNDS = 20;
   private static final Duration START = Duration.ofSeconds(4);
@@ -148,7 +149,7 @@ public final class Growth {
           files.apply(ring, next -> {});
           return ring;
         };
-    Ring ring = time("start a node: verify all records", true, ROUNDS, read);
+    Ring ring = time("start a node: verify all records", true, CHAIN_ROUNDS, read);
     heap("heap of the ring in every process", read);
     files.keep(0, texts.get(0));
     StateCache cache = new StateCache(files.file(0), files.file(0), pin, Optional.empty());
@@ -171,7 +172,7 @@ public final class Growth {
     time(
         "admin history",
         true,
-        1,
+        CHAIN_ROUNDS,
         () -> {
           History history = new History(texts.get(0), pin);
           texts.stream().skip(1).forEach(history::add);
@@ -303,7 +304,7 @@ public final class Growth {
     time(
         "verify that evidence",
         true,
-        ROUNDS,
+        CHAIN_ROUNDS,
         () -> EvidenceCheck.report(EvidenceFile.parse(file), ring.genesis()));
     Ring state =
         TrustAnchor.of(ring.genesis())
