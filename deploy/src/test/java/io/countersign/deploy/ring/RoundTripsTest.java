@@ -7,12 +7,15 @@ import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpResponse;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Grants;
+import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.coordinator.http.HttpApi;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -85,6 +88,10 @@ class RoundTripsTest {
             "document",
             SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256,
             text.getBytes(StandardCharsets.UTF_8));
+    return sign(item, options);
+  }
+
+  private List<String> sign(ToBeSigned item, SigningOptions options) throws Exception {
     calls.clear();
     assertThat(
             ring.access
@@ -117,6 +124,20 @@ class RoundTripsTest {
     assertThatThrownBy(() -> sign("g", GRANTED))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("has no key");
+  }
+
+  @Test
+  void aSubjectIsLeftOutOnlyByTheNewestRecord() throws Exception {
+    sign("a", SigningOptions.DEFAULT);
+    var algorithm = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512;
+    byte[] content = {'b'};
+    var read =
+        DocumentDigests.read(new ByteArrayInputStream(content), RawSubject.hashes(algorithm));
+    ToBeSigned file =
+        ToBeSigned.of("b", "document", algorithm, content)
+            .withSubject(RawSubject.of("b", algorithm, 1, read.digests()).orElseThrow());
+
+    assertThat(sign(file, SigningOptions.DEFAULT)).containsSubsequence(RECORD, SUBMIT);
   }
 
   @Test

@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -276,22 +277,32 @@ public final class RingAccess implements AutoCloseable {
       throws IOException, InterruptedException {
     long known = ring.sequence();
     if (wasConfirmed && conditions.areTaken(ring.formatVersion())) {
+      AtomicBoolean accepted = new AtomicBoolean();
       try {
         // Another process may have stored a newer record, and a request that rests on it.
         records.apply(ring, stored -> {});
-        Submitter conditional =
-            new Submitter(
-                coordinators, pending, clock, conditions, Map.of("ifRecord", ring.sequence()));
-        return SigningOperation.of(conditional, spec(key, item.get(), options), options.grant())
-            .run(wait, seen)
-            .result();
+        ToBeSigned made = item.get();
+        // A newer record may allow the subject, and the stored request would stay without it.
+        if (made.subject().isEmpty() || takesSubjects()) {
+          Submitter conditional =
+              new Submitter(coordinators, pending, clock, conditions, Map.of("ifRecord", known));
+          return SigningOperation.of(conditional, spec(key, made, options), options.grant())
+              .run(
+                  wait,
+                  answer -> {
+                    accepted.set(true);
+                    seen.accept(answer);
+                  })
+              .result();
+        }
       } catch (ClientException e) {
-        if (e.transientFailure()
+        if (accepted.get()
+            || e.transientFailure()
             || !(conditions.failed("outdated-record", e) || findsRecordAfter(known))) {
           throw e;
         }
       } catch (IllegalArgumentException | EvidenceException e) {
-        if (!findsRecordAfter(known)) {
+        if (accepted.get() || !findsRecordAfter(known)) {
           throw e;
         }
       }
