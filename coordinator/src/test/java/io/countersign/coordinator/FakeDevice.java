@@ -2,6 +2,7 @@ package io.countersign.coordinator;
 
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Use;
@@ -194,7 +195,7 @@ public final class FakeDevice {
           record.epoch() == 0 ? dealt : resharing.share(key(header).name(), record, index());
       PartialSignature value =
           new PartialSigner(record, share, Engines.best(), random)
-              .partial(header, record.encode(header));
+              .partial(header, record.encode(header), KeyEpochs.usesOffsets(ring.ring(), record));
       PartialSignature given = new PartialSignature(index(), bent(record, value.y()));
       return new DeviceProtocol.PartiallySigned(
           m.request(),
@@ -209,8 +210,10 @@ public final class FakeDevice {
   private DeviceProtocol proved(DeviceProtocol.Prove m) {
     SessionHeader header = header(m.header());
     PublicRecord record = record(header, parallel(header));
-    try (KeyShare share =
+    try (KeyShare dealt =
         ring.dealing(key(header).name()).share(parallel(header), index()).load(Engines.best())) {
+      KeyShare share =
+          record.epoch() == 0 ? dealt : resharing.share(key(header).name(), record, index());
       ProofOfCorrectness proof =
           new PartialSigner(record, share, Engines.best(), random)
               .prove(header, record.encode(header));

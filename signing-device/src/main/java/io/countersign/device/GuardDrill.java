@@ -87,7 +87,7 @@ public final class GuardDrill {
             SigningMode.PARALLEL,
             record.phf().rowsSeparating(signers).get(0),
             signers);
-    return new Job.Partial(NOTHING, 1, record.keyId(), header);
+    return new Job.Partial(NOTHING, 1, record.keyId(), header, /* offsets= */ false);
   }
 
   /** Returns the guard actor, which fails with {@link DeviceErased} after an erasure. */

@@ -144,8 +144,8 @@ final class ShareSigner {
       return new Job.ProofMade(
           serialSigner(held).prove(asked.header(), em, asked.earlier()).encode(held.record()));
     }
-    if (job instanceof Job.Partial) {
-      return partial(held, em, job);
+    if (job instanceof Job.Partial asked) {
+      return partial(held, em, asked);
     }
     if (job instanceof Job.Proof) {
       return proof(held, em, job);
@@ -153,10 +153,10 @@ final class ShareSigner {
     throw new IllegalStateException("no handler for " + job.getClass().getName());
   }
 
-  /** Computes {@code y = |u^a|} and signs {@code Enc("countersign/partial", H, i, y)}. */
-  private Outcome partial(ShareVault.Held held, EncodedMessage em, Job job) {
+  /** Computes y and signs {@code Enc("countersign/partial", H, i, y)}. */
+  private Outcome partial(ShareVault.Held held, EncodedMessage em, Job.Partial job) {
     PublicRecord record = held.record();
-    PartialSignature partial = partialSigner(held).partial(job.header(), em);
+    PartialSignature partial = partialSigner(held).partial(job.header(), em, job.offsets());
     Octets signature = sign(SignedOctets.partial(record, job.header().hash(), partial));
     return new Job.PartialMade(partial.encode(record), signature);
   }

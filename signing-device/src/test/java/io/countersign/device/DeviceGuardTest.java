@@ -1249,7 +1249,8 @@ class DeviceGuardTest {
             request.id(),
             1,
             Bench.record(Bench.keyOf(request), SigningMode.PARALLEL).keyId(),
-            Bench.header(request, plan));
+            Bench.header(request, plan),
+            /* offsets= */ false);
     assertThat(work.run(job))
         .isInstanceOfSatisfying(
             Job.Failed.class,

@@ -664,7 +664,12 @@ class SigningDeviceTest {
     device.tell(coordinator.seal("device-1", attempt.prepare(1)));
     assertThat(coordinator.receive(Refused.class).refusal().check()).isEqualTo("log:unwritable");
     Job job =
-        new Job.Partial(attempt.request().id(), 1, attempt.record().keyId(), attempt.header());
+        new Job.Partial(
+            attempt.request().id(),
+            1,
+            attempt.record().keyId(),
+            attempt.header(),
+            /* offsets= */ false);
     ShareSigner work =
         new ShareSigner("amber", vault, Bench.identity(1), new SecureRandom(), Gate.ALWAYS);
     assertThat(work.run(job))

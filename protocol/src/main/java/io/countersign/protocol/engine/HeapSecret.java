@@ -54,6 +54,17 @@ final class HeapSecret implements SecretInteger, GroupScalar<SecretInteger> {
   }
 
   @Override
+  public BigInteger powPlus(BigInteger base, BigInteger offset, BigInteger modulus) {
+    if (offset.signum() == 0) {
+      return pow(base, modulus);
+    }
+    Operands.checkModulus(modulus);
+    Operands.checkBase(base, modulus);
+    BigInteger sum = plus(offset);
+    return engine.power(Operands.invertIfNegative(base, sum, modulus), sum.abs(), modulus);
+  }
+
+  @Override
   public BigInteger multiplyAdd(BigInteger c, SecretInteger nonce) {
     Operands.checkChallenge(c);
     if (!(nonce instanceof HeapSecret r) || !r.isOf(engine)) {

@@ -4,6 +4,7 @@ import io.countersign.protocol.internal.ed25519.GroupScalar;
 import io.countersign.protocol.internal.ed25519.Point;
 import io.countersign.protocol.internal.ed25519.Scalars;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.ModularInverse;
 import io.countersign.protocol.thresholdrsa.SecretInteger;
 import java.lang.ref.Cleaner;
 import java.math.BigInteger;
@@ -51,6 +52,26 @@ final class OpensslSecret implements SecretInteger, GroupScalar<SecretInteger> {
       return engine.prepared(modulus).secretPower(base, number);
     } finally {
       use.readLock().unlock();
+    }
+  }
+
+  @Override
+  public BigInteger powPlus(BigInteger base, BigInteger offset, BigInteger modulus) {
+    if (offset.signum() == 0) {
+      return pow(base, modulus);
+    }
+    Operands.checkModulus(modulus);
+    Operands.checkBase(base, modulus);
+    try (Bignum sum = Bignum.secure();
+        Bignum addend = Bignum.signed(offset)) {
+      sum.copy(addend);
+      addTo(sum);
+      boolean negative = LibcryptoNumbers.BN_is_negative(sum.address()) != 0;
+      LibcryptoNumbers.BN_set_negative(sum.address(), 0);
+      BigInteger raised = negative ? ModularInverse.of(base, modulus).orElseThrow() : base;
+      return engine.prepared(modulus).secretPower(raised, sum);
+    } finally {
+      VectorRegisters.overwrite();
     }
   }
 

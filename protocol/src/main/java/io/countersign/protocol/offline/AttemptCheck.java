@@ -3,6 +3,7 @@ package io.countersign.protocol.offline;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.key.Contributions;
@@ -220,7 +221,7 @@ final class AttemptCheck {
   }
 
   private Combiner combiner() {
-    return new Combiner(record, Engines.best().publicPower());
+    return new Combiner(record, Engines.best().publicPower(), KeyEpochs.usesOffsets(ring, record));
   }
 
   private Optional<ProofOfCorrectness> proof(Signer signer) {

@@ -23,16 +23,17 @@ final class BaseBlinding {
   }
 
   /**
-   * Returns {@code base^a} in the group.
+   * Returns {@code base^(a + offset)} in the group.
    *
    * @param share the secret exponent a
    * @param v the verification base
-   * @param vs the share's verification value {@code |v^a|}
+   * @param vs {@code |v^(a + offset)|}
    */
-  BigInteger pow(BigInteger base, SecretInteger share, BigInteger v, BigInteger vs) {
+  BigInteger pow(
+      BigInteger base, SecretInteger share, BigInteger offset, BigInteger v, BigInteger vs) {
     BigInteger rho = new BigInteger(RHO_BITS, random);
     BigInteger blinded = group.multiply(base, group.powFixed(v, rho));
-    BigInteger raised = share.pow(blinded, group.modulus());
+    BigInteger raised = share.powPlus(blinded, offset, group.modulus());
     return group.multiply(raised, group.powFixed(vs, rho.negate()));
   }
 }

@@ -20,6 +20,7 @@ public final class Combiner {
   private final PublicRecord record;
   private final HeaderCheck headerCheck;
   private final ValueGroup group;
+  private final boolean offsets;
 
   /**
    * Creates a combiner that exponentiates with {@link BigInteger}.
@@ -37,6 +38,12 @@ public final class Combiner {
    * @param power exponentiation of public values
    */
   public Combiner(PublicRecord record, ModularPower power) {
+    this(record, power, /* offsets= */ false);
+  }
+
+  /** Creates a combiner for signers that may have added their public offsets to their shares. */
+  public Combiner(PublicRecord record, ModularPower power, boolean offsets) {
+    this.offsets = offsets;
     this.record = record;
     this.headerCheck = new HeaderCheck(record);
     this.group = record.group(power);
@@ -145,7 +152,7 @@ public final class Combiner {
   BigInteger withRemainder(
       BigInteger product, SessionHeader header, EncodedMessage em, Interpolation weights) {
     BigInteger pub = record.pub().get(record.phf().index(header.row()));
-    if (pub.signum() == 0) {
+    if (offsets || pub.signum() == 0) {
       return product;
     }
     BigInteger exponent = pub.multiply(record.delta().pow(2)).divide(weights.common());
@@ -162,9 +169,14 @@ public final class Combiner {
   private Optional<Culprit> failedProof(
       SessionHeader header, EncodedMessage em, PartialSignature partial, ProofOfCorrectness proof) {
     int hop = PartialSigner.PARALLEL_HOP;
+    BigInteger h = record.base(em, group);
+    BigInteger y = partial.y();
+    if (offsets) {
+      BigInteger offset = ShareOffsets.of(record, header.row(), partial.device());
+      y = group.multiply(y, group.pow(h, offset.negate()));
+    }
     CorrectnessStatement statement =
-        CorrectnessStatement.ofSession(
-            group, record, header, partial.device(), hop, record.base(em, group), partial.y());
+        CorrectnessStatement.ofSession(group, record, header, partial.device(), hop, h, y);
     try {
       statement.verify(proof);
       return Optional.empty();

@@ -3,6 +3,8 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,9 @@ public final class KeyShare implements AutoCloseable {
   private final List<SecretInteger> rows;
   private @Nullable NoncePool nonces;
   private boolean closed;
+
+  /** v raised to each of this share's {@link ShareOffsets}, which blinding needs. Not secret. */
+  final Map<BigInteger, BigInteger> powersOfV = new ConcurrentHashMap<>();
 
   private KeyShare(int device, Family family, KeyId keyId, List<SecretInteger> rows) {
     this.device = device;

@@ -17,6 +17,7 @@ public final class PartialSigner {
   /** Parallel signing counts as hop 0 in proofs. */
   static final int PARALLEL_HOP = 0;
 
+  private final PublicRecord record;
   private final HeaderCheck headerCheck;
   private final ShareExponentiation share;
   private final boolean blinding;
@@ -32,6 +33,7 @@ public final class PartialSigner {
    */
   public PartialSigner(
       PublicRecord record, KeyShare share, SecretArithmetic engine, SecureRandom random) {
+    this.record = record;
     this.headerCheck = new HeaderCheck(record);
     this.share = new ShareExponentiation(record, share, engine, random);
     this.blinding = !engine.constantTime();
@@ -45,9 +47,21 @@ public final class PartialSigner {
    *     encoded message
    */
   public PartialSignature partial(SessionHeader header, EncodedMessage em) {
+    return partial(header, em, /* offsets= */ false);
+  }
+
+  /**
+   * Returns the partial signature, optionally with the device's public offset added to a. Its proof
+   * is the same either way.
+   *
+   * @param offsets as {@code KeyEpochs.usesOffsets} says; all signers and the combiner must agree
+   */
+  public PartialSignature partial(SessionHeader header, EncodedMessage em, boolean offsets) {
     open(header, em);
+    BigInteger offset =
+        offsets ? ShareOffsets.of(record, header.row(), share.device()) : BigInteger.ZERO;
     return new PartialSignature(
-        share.device(), share.raise(share.base(em), header.row(), blinding));
+        share.device(), share.raise(share.base(em), header.row(), offset, blinding));
   }
 
   /**

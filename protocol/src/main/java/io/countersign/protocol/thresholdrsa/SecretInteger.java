@@ -31,6 +31,16 @@ public interface SecretInteger extends AutoCloseable {
   BigInteger pow(BigInteger base, BigInteger modulus);
 
   /**
+   * Like {@link #pow}, with the exponent {@code a + offset}. Engines need one exponentiation for
+   * it.
+   *
+   * @param offset public, of any sign. Timing may reveal the sign and length of the sum
+   */
+  default BigInteger powPlus(BigInteger base, BigInteger offset, BigInteger modulus) {
+    return pow(base, modulus).multiply(base.modPow(offset, modulus)).mod(modulus);
+  }
+
+  /**
    * Like {@link #pow}, for a base that is used repeatedly with one modulus, such as a key's v. It
    * is faster if the engine precomputes powers of the base.
    */

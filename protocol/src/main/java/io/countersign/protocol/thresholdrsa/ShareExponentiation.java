@@ -45,16 +45,22 @@ final class ShareExponentiation {
     return record.base(em, group);
   }
 
-  /**
-   * Returns {@code base^a} in the group, where a is the share for the row. Every partial signature
-   * and hop is computed here.
-   */
   BigInteger raise(BigInteger base, int row, boolean blinded) {
+    return raise(base, row, BigInteger.ZERO, blinded);
+  }
+
+  /**
+   * Returns {@code base^(a + offset)} in the group, where a is the share for the row. Every partial
+   * signature and hop is computed here.
+   */
+  BigInteger raise(BigInteger base, int row, BigInteger offset, boolean blinded) {
     SecretInteger a = share.secret(record.phf().index(row));
     if (!blinded) {
-      return group.reduce(a.pow(base, group.modulus()));
+      return group.reduce(a.powPlus(base, offset, group.modulus()));
     }
-    return blinding.pow(base, a, record.v(), record.verificationValue(row, device()));
+    BigInteger ofOffset = share.powersOfV.computeIfAbsent(offset, o -> group.pow(record.v(), o));
+    BigInteger vs = group.multiply(record.verificationValue(row, device()), ofOffset);
+    return blinding.pow(base, a, offset, record.v(), vs);
   }
 
   /** Returns a verified proof that {@code y = base^a}. */

@@ -12,7 +12,11 @@ import java.util.Map;
 /** A computation over the values that the devices returned in one attempt. Needs no secret. */
 public sealed interface CombineJob {
   /** Combines partial signatures. */
-  record Combine(ResolvedRequest resolved, SessionHeader header, List<PartialSignature> partials)
+  record Combine(
+      ResolvedRequest resolved,
+      SessionHeader header,
+      List<PartialSignature> partials,
+      boolean offsets)
       implements CombineJob {}
 
   /** Finds the devices that gave a wrong partial signature. */
@@ -20,7 +24,8 @@ public sealed interface CombineJob {
       ResolvedRequest resolved,
       SessionHeader header,
       List<PartialSignature> partials,
-      Map<Integer, ProofOfCorrectness> proofs)
+      Map<Integer, ProofOfCorrectness> proofs,
+      boolean offsets)
       implements CombineJob {}
 
   /** Combines the partial signatures of an Ed25519 key, or finds the wrong ones. */

@@ -34,7 +34,7 @@ public final class CombineRunner {
     try {
       if (job instanceof CombineJob.Combine j) {
         return outcome(
-            combiner(j.resolved())
+            combiner(j.resolved(), j.offsets())
                 .combine(j.header(), j.resolved().encoded(j.header()), j.partials()));
       }
       if (job instanceof CombineJob.Aggregate j) {
@@ -47,7 +47,8 @@ public final class CombineRunner {
       }
       if (job instanceof CombineJob.Finish j) {
         return outcome(
-            combiner(j.resolved()).finish(j.header(), j.resolved().encoded(j.header()), j.hops()));
+            combiner(j.resolved(), /* offsets= */ false)
+                .finish(j.header(), j.resolved().encoded(j.header()), j.hops()));
       }
       return blamed(job);
     } catch (CheckFailed e) {
@@ -58,19 +59,20 @@ public final class CombineRunner {
     }
   }
 
-  private static Combiner combiner(ResolvedRequest resolved) {
-    return new Combiner(resolved.record(), Engines.best().publicPower());
+  private static Combiner combiner(ResolvedRequest resolved, boolean offsets) {
+    return new Combiner(resolved.record(), Engines.best().publicPower(), offsets);
   }
 
   private static CombineOutcome blamed(CombineJob job) {
     Blame blame;
     if (job instanceof CombineJob.Blame j) {
       blame =
-          combiner(j.resolved())
+          combiner(j.resolved(), j.offsets())
               .blame(j.header(), j.resolved().encoded(j.header()), j.partials(), j.proofs());
     } else if (job instanceof CombineJob.BlameHops j) {
       blame =
-          combiner(j.resolved()).blameHops(j.header(), j.resolved().encoded(j.header()), j.hops());
+          combiner(j.resolved(), /* offsets= */ false)
+              .blameHops(j.header(), j.resolved().encoded(j.header()), j.hops());
     } else {
       throw new IllegalStateException("no handler for " + job.getClass());
     }

@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.request;
 import io.countersign.coordinator.internal.combine.CombineJob;
 import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.support.With;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.internal.key.Contributions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.unwrap.PartialSealing;
@@ -145,7 +146,10 @@ final class ParallelRound {
         switch (KeyType.of(step.resolved().key())) {
           case RSA ->
               new CombineJob.Combine(
-                  step.resolved(), Attempts.header(step), values(step, partials));
+                  step.resolved(),
+                  Attempts.header(step),
+                  values(step, partials),
+                  usesOffsets(step));
           case ED25519 ->
               new CombineJob.Aggregate(
                   step.resolved(),
@@ -167,6 +171,10 @@ final class ParallelRound {
             0,
             Attempts.all(step, signers, step.limits().partialDeadline()),
             Map.of()));
+  }
+
+  static boolean usesOffsets(TransitionBuilder step) {
+    return KeyEpochs.usesOffsets(step.ring(), step.resolved().record());
   }
 
   static void compute(TransitionBuilder step, CombineJob job) {

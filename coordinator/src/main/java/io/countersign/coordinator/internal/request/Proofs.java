@@ -45,7 +45,8 @@ final class Proofs {
                   step.resolved(),
                   header,
                   ParallelRound.values(step, phase.partials()),
-                  phase.proofs())
+                  phase.proofs(),
+                  ParallelRound.usesOffsets(step))
               : new CombineJob.BlameHops(
                   step.resolved(), header, SerialRound.chain(step, phase.hops(), phase.proofs())));
     }

@@ -112,6 +112,33 @@ class ResharedKeyTest {
     assertThat(replayed().resolved().record().epoch()).isZero();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"parallel", "serial"})
+  void withOffsetsOnlyALiarIsBlamed(String mode) {
+    new TestPeople(made).upgrade(ring);
+    reshare(1, 2, 3);
+    bench.devices.get("device-1").lie();
+    begin(mode, 1, 2);
+    bench.agree(3);
+
+    finish();
+
+    assertThat(bench.stored.excluded()).containsOnlyKeys(1);
+  }
+
+  @Test
+  void anUpgradeBetweenTwoPartialSignaturesChangesNeither() {
+    reshare(1, 2, 3);
+    begin("serial", 1, 2);
+    bench.answerAll();
+    bench.answerAll();
+    new TestPeople(made).upgrade(ring);
+
+    finish();
+
+    assertThat(bench.stored.attempts()).isEqualTo(1);
+  }
+
   private void begin(String mode, int first, int second) {
     bench.submit(mode);
     bench.agree(first);

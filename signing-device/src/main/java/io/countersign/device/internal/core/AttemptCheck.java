@@ -6,6 +6,7 @@ import io.countersign.device.internal.check.ShareInventory;
 import io.countersign.device.internal.ledger.Attempt;
 import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.policy.SigningRule;
@@ -37,7 +38,12 @@ final class AttemptCheck {
 
   /** An attempt that passed the checks, with its key and the recomputed session header. */
   record Known(
-      Octets request, Attempt attempt, Ring.KeySet key, PublicRecord record, SessionHeader header) {
+      Octets request,
+      Attempt attempt,
+      Ring.KeySet key,
+      PublicRecord record,
+      SessionHeader header,
+      boolean offsets) {
     int number() {
       return attempt.plan().attempt();
     }
@@ -199,6 +205,6 @@ final class AttemptCheck {
           "header:hash",
           "the configuration record changed since the vote for " + attempt.header());
     }
-    return new Known(request, attempt, key, record, header);
+    return new Known(request, attempt, key, record, header, KeyEpochs.usesOffsets(ring, record));
   }
 }

@@ -35,7 +35,8 @@ public sealed interface Job {
   SessionHeader header();
 
   /** Computes the partial signature and signs it with the identity key. */
-  record Partial(Octets request, int attempt, KeyId keyId, SessionHeader header) implements Job {
+  record Partial(Octets request, int attempt, KeyId keyId, SessionHeader header, boolean offsets)
+      implements Job {
     @Override
     public Id id() {
       return new Id(request, attempt, Kind.PARTIAL);

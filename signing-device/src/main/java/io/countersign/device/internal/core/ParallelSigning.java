@@ -47,7 +47,11 @@ final class ParallelSigning {
         switch (KeyType.of(known.key())) {
           case RSA ->
               new Job.Partial(
-                  known.request(), known.number(), known.record().keyId(), known.header());
+                  known.request(),
+                  known.number(),
+                  known.record().keyId(),
+                  known.header(),
+                  known.offsets());
           case ED25519 ->
               new Job.FrostPartial(
                   known.request(),

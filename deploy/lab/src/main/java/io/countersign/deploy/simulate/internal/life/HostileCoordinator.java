@@ -30,6 +30,7 @@ import io.countersign.protocol.thresholdrsa.Combiner;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.FrostCombiner;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
+import io.countersign.protocol.thresholdrsa.ModularPower;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PartialSignature;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -178,7 +179,7 @@ final class HostileCoordinator implements Network.Interceptor {
     return Optional.of(combined.signature().octets());
   }
 
-  private static CombineResult combine(
+  private CombineResult combine(
       PublicRecord sharing,
       SessionHeader header,
       Errand errand,
@@ -194,7 +195,7 @@ final class HostileCoordinator implements Network.Interceptor {
                         vote -> Contributions.commitment(vote.signature()))),
             partials,
             Optional.of(errand.content()))
-        : new Combiner(sharing)
+        : new Combiner(sharing, ModularPower.JAVA, KeyEpochs.usesOffsets(machines.ring(), sharing))
             .combine(
                 header,
                 sharing.encode(header),
