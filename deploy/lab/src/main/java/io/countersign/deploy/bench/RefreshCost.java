@@ -123,7 +123,7 @@ public final class RefreshCost {
             SOURCES);
     EncodedMessage em = record.encode(header);
     PartialSigner signer = new PartialSigner(record, share, engine, random);
-    return () -> signer.partial(header, em);
+    return () -> signer.partial(header, em, /* offsets= */ record.epoch() > 0);
   }
 
   private static int row(PublicRecord record) {

@@ -56,6 +56,24 @@ public record RsaRound(
     return rateRow(Goal.BATCH, "a batch of " + files + " files, approved once", batches);
   }
 
+  /** Compares the median rates of batches on either side of a refresh. */
+  public static Row refreshRow(List<RsaRound> before, List<RsaRound> after) {
+    Spread was = Spread.of(before, round -> round.run.rate());
+    Spread is = Spread.of(after, round -> round.run.rate());
+    return Goal.REFRESHED_TO_BATCH.row(
+        "rate of a batch after a refresh / that before",
+        is.median() / was.median(),
+        String.format(
+            Locale.ROOT,
+            "%.1f per second, %s; before %.1f, %s; CPU per signature %.1f ms, before %.1f",
+            is.median(),
+            is.range(),
+            was.median(),
+            was.range(),
+            Spread.of(after, round -> round.run.cpuMillis()).median(),
+            Spread.of(before, round -> round.run.cpuMillis()).median()));
+  }
+
   /** Returns the median {@link #share()} of batches. */
   public static Row shareRow(List<RsaRound> batches) {
     return Goal.ARITHMETIC.row(

@@ -17,6 +17,7 @@ class GoalTest {
       case ARITHMETIC -> "Arithmetic's share in a batch";
       case BATCH_TO_SINGLE -> "A batch's rate";
       case RECORDS_CHECKED -> "`approve`, `inbox` and `doctor` in `records`";
+      case REFRESHED_TO_BATCH -> "Rate of a batch after a refresh";
       case PARTIAL -> "Partial signature";
       case PROOF -> "Making a proof";
       case PROOF_VERIFICATION -> "Verifying a proof";

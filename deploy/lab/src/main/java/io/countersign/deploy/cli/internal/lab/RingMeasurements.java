@@ -139,12 +139,21 @@ record RingMeasurements(
 
   private void refreshedBatch(RingFolder folder, RateBench rates)
       throws IOException, InterruptedException {
+    List<String> upgrade = List.of("ring", "upgrade", "-y", "--wait", "10m");
+    workspace.run(Build.own(), folder, folder.path(), upgrade).successfully();
+    if (load.warmUp != 0 && !wants(BenchPart.batch)) {
+      Console.say("warming up with a batch that does not count");
+      Row unused = rates.batch(workspace, Build.own(), load.files, 1);
+    }
+    List<RsaRound> before = rates.batchRounds(workspace, Build.own(), load.files, load.rounds);
     Console.say("refreshing key " + KEY);
     List<String> refresh = List.of("key", "refresh", KEY, "-y", "--wait", "10m");
     workspace.run(Build.own(), folder, folder.path(), refresh).successfully();
-    Row batch = rates.batch(workspace, Build.own(), load.files, load.rounds);
+    List<RsaRound> after = rates.batchRounds(workspace, Build.own(), load.files, load.rounds);
+    Row batch = RsaRound.batchRow(load.files, after);
     report.add(
         Goal.REFRESHED.row("after a refresh, " + batch.name(), batch.ratio(), batch.detail()));
+    report.add(RsaRound.refreshRow(before, after));
   }
 
   private boolean wants(BenchPart... any) {
