@@ -40,5 +40,6 @@ says 0 'nothing needed changing' cs ring upgrade
 says 0 'upgrade the ring for good' cs ring history
 must cs key refresh main --upgrade-records --wait "$limit"
 says 0 'writes records of version 5' cs ring formats
-signs
+signs --evidence
+must cs verify "$file" "$file.sig" --evidence "$file.evidence"
 stop_ring
