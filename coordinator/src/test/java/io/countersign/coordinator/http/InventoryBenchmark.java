@@ -73,13 +73,27 @@ public final class InventoryBenchmark {
   }
 
   public static void main(String[] args) throws Exception {
+    try {
+      run(args);
+    } catch (Exception | AssertionError e) {
+      e.printStackTrace();
+      System.exit(1); // The coordinators' threads would keep the process alive.
+    }
+  }
+
+  private static void run(String[] args) throws Exception {
     Path parent = Path.of(args[0]);
     List<InventoryBenchmark> both =
         List.of(
             new InventoryBenchmark(parent, Integer.parseInt(args[1])),
             new InventoryBenchmark(parent, Integer.parseInt(args[2])));
     int rounds = Integer.parseInt(args[3]);
-    if (!args[4].equals("restart")) {
+    if (args[4].equals("restart")) {
+      for (InventoryBenchmark one : both) {
+        one.issue();
+        one.revoke();
+      }
+    } else {
       compare(both, rounds, "issuing", InventoryBenchmark::issue);
       compare(both, rounds, "revoking", InventoryBenchmark::revoke);
       compare(both, rounds, "publishing", InventoryBenchmark::publish);
