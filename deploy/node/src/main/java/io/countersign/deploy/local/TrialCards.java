@@ -39,6 +39,11 @@ public record TrialCards(Path folder) {
 
   /** Creates the cards, unless an earlier run did, and returns the files of their enrolments. */
   public List<Path> create(Instant now) throws IOException {
+    return create(NAMES, now);
+  }
+
+  /** As {@link #create(Instant)}, for people with other names. */
+  public List<Path> create(List<String> names, Instant now) throws IOException {
     Path parent = PrivateFiles.folder(folder.resolveSibling(""));
     String hidden = "." + folder.getFileName();
     try (ProcessLock held = ProcessLock.acquire(parent.resolve(hidden + ".lock"), () -> {})) {
@@ -47,13 +52,13 @@ public record TrialCards(Path folder) {
         TrialCards fresh = new TrialCards(parent.resolve(hidden + ".new"));
         PrivateFiles.deleteTree(fresh.folder);
         PrivateFiles.folder(fresh.folder);
-        for (String name : NAMES) {
+        for (String name : names) {
           fresh.create(name, now);
         }
         PrivateFiles.move(fresh.folder, folder);
       }
     }
-    return NAMES.stream().map(this::enrolment).toList();
+    return names.stream().map(this::enrolment).toList();
   }
 
   private void create(String name, Instant now) throws IOException {

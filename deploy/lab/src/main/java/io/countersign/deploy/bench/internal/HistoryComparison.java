@@ -3,7 +3,6 @@ package io.countersign.deploy.bench.internal;
 import io.countersign.deploy.bench.Row;
 import io.countersign.deploy.local.TrialCards;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -23,7 +22,7 @@ public record HistoryComparison(
   }
 
   /** Measures the commands, and leaves no ring running. */
-  public List<Row> measure() throws IOException, InterruptedException {
+  public void measure(Consumer<Row> rows) throws IOException, InterruptedException {
     TrialRing young = new TrialRing(workspace, build);
     TrialRing old = new TrialRing(workspace, build);
     try {
@@ -32,7 +31,7 @@ public record HistoryComparison(
       progress.accept("creating a second ring");
       old.create(settings.ringOptions()); // Only now are the first ring's ports taken.
       start(old, MANY);
-      return compare(young, old);
+      compare(young, old, rows);
     } finally {
       young.stop();
       old.stop();
@@ -46,12 +45,11 @@ public record HistoryComparison(
         String.format(Locale.ROOT, "up with %d records: %.2f s", records, ring.upInOneProcess()));
   }
 
-  private List<Row> compare(TrialRing young, TrialRing old)
+  private void compare(TrialRing young, TrialRing old, Consumer<Row> rows)
       throws IOException, InterruptedException {
-    List<Row> rows = new ArrayList<>();
-    rows.add(inTurns(Goal.RECORDS, "sign FILE", young, old, TrialRing::sign));
-    rows.add(inTurns(Goal.RECORDS, "status", young, old, TrialRing::status));
-    rows.add(
+    rows.accept(inTurns(Goal.RECORDS, "sign FILE", young, old, TrialRing::sign));
+    rows.accept(inTurns(Goal.RECORDS, "status", young, old, TrialRing::status));
+    rows.accept(
         inTurns(
             Goal.RECORDS_CHECKED,
             "doctor",
@@ -62,11 +60,10 @@ public record HistoryComparison(
     TrialCards cards = new TrialCards(workspace.newDirectory("people").resolve("cards"));
     TrialApprover few = TrialApprover.handOver(young, cards);
     TrialApprover many = TrialApprover.handOver(old, cards);
-    rows.add(inTurns(Goal.RECORDS_CHECKED, "approve", few, many, TrialApprover::approve));
-    rows.add(inTurns(Goal.RECORDS_CHECKED, "inbox", few, many, person -> person.time("inbox")));
-    rows.add(
+    rows.accept(inTurns(Goal.RECORDS_CHECKED, "approve", few, many, TrialApprover::approve));
+    rows.accept(inTurns(Goal.RECORDS_CHECKED, "inbox", few, many, person -> person.time("inbox")));
+    rows.accept(
         inTurns(Goal.RECORDS_CHECKED, "doctor --card", few, many, person -> person.time("doctor")));
-    return rows;
   }
 
   private <T> Row inTurns(Goal goal, String name, T young, T old, Timed<T> command)

@@ -13,7 +13,10 @@ import java.util.List;
 
 /** One of the people of a temporary ring, whose commands use a card and a connection file. */
 record TrialApprover(TrialRing ring, TrialCards cards) {
-  private static final String NAME = TrialCards.NAMES.get(0);
+  /** The usual names of trial cards are taken by the ring's machines. */
+  private static final List<String> NAMES = List.of("person-1", "person-2", "person-3");
+
+  private static final String NAME = NAMES.get(0);
   private static final String CONNECTION = "ring.connection";
 
   /** Replaces the machines of a running ring with people, and gives one of them its records. */
@@ -29,7 +32,7 @@ record TrialApprover(TrialRing ring, TrialCards cards) {
                 "--accept-enrolments",
                 "--yes",
                 "--wait=10m"));
-    cards.create(Instant.now()).forEach(enrolment -> add.add(enrolment.toString()));
+    cards.create(NAMES, Instant.now()).forEach(enrolment -> add.add(enrolment.toString()));
     ring.run(add);
     ring.run(List.of("member", "connection", "--output", CONNECTION));
     NodeKeys.Sources client = NodeConfigReader.readClient(ring.folder().clientConfig()).sources();

@@ -178,7 +178,7 @@ public final class BenchCommand implements Callable<Integer> {
     }
     if (parts.contains(BenchPart.records)) {
       HistoryComparison histories = new HistoryComparison(workspace, own, settings, Console::say);
-      report.attempt(() -> report.addAll(histories.measure()));
+      report.attempt(() -> histories.measure(report::add));
     }
     if (!ofOwnRing.isEmpty() || load.plot != null) {
       report.attempt(() -> measure(comparison.ownRing(), measurements));
