@@ -58,7 +58,7 @@ class LifeTest {
           "\\(record:lock\\)");
 
   @ParameterizedTest
-  @CsvSource({"RSA,4", "ED25519,5"})
+  @CsvSource({"RSA,4", "RSA,5", "ED25519,5"})
   void aLeaverAndADeadDiskEndNoRing(KeyType type, int version) {
     var events = List.of(Life.Event.LOSE_CUSTODIAN, Life.Event.REPLACE_DEVICE);
     var plan = new Life.Plan(new Threshold(2, 3), version, false, false, events);
