@@ -105,21 +105,40 @@ public record KeyCertificates(RingAccess access) {
     Optional<Octets> stored = fetch(name);
     Optional<Octets> kept = kept(key);
     if (kept.isPresent() && !kept.equals(stored)) {
-      try {
-        return Optional.of(put(name, kept.get(), /* replace= */ false));
-      } catch (FormatException damaged) {
-        if (stored.isEmpty()) {
-          throw new FormatException(
-              "this requester's copy of the OpenPGP certificate of key %s is damaged: run 'countersign key openpgp set %<s CERT'"
-                  .formatted(name));
+      if (proves(key, kept.get())) {
+        try {
+          return Optional.of(put(name, kept.get(), /* replace= */ false));
+        } catch (ClientException | FormatException notTaken) {
+          return Optional.of(
+              checked(
+                  key, stored.isEmpty() ? kept.get() : reconciled(key, kept.get(), stored.get())));
         }
-      } catch (ClientException notTaken) {
-        return Optional.of(
-            checked(
-                key, stored.isEmpty() ? kept.get() : reconciled(key, kept.get(), stored.get())));
+      }
+      if (stored.isEmpty()) {
+        throw new FormatException(
+            "this requester's copy of the OpenPGP certificate of key %s is damaged: run 'countersign key openpgp set %<s CERT'"
+                .formatted(name));
       }
     }
     return stored.isEmpty() ? stored : Optional.of(checked(key, stored.get()));
+  }
+
+  private static boolean proves(SigningKey key, Octets file) {
+    try {
+      return proved(holding(key, file), key.publicKey()).isPresent();
+    } catch (FormatException damaged) {
+      return false;
+    }
+  }
+
+  /** Adds this requester's copy, unless that gives the key another identity. */
+  private OpenPgpCertificate withKept(SigningKey key, OpenPgpCertificate given) throws IOException {
+    return kept(key)
+        .filter(own -> proves(key, own) && given.find(placeOf(key, own).fingerprint()).isPresent())
+        .map(own -> holding(key, own))
+        .filter(own -> own.primary().fingerprint().equals(given.primary().fingerprint()))
+        .map(own -> own.merge(given))
+        .orElse(given);
   }
 
   /** An older backup must neither drop a revocation nor change a fingerprint unnoticed. */
@@ -188,10 +207,14 @@ public record KeyCertificates(RingAccess access) {
   public Octets put(String name, Octets file, boolean replace)
       throws IOException, InterruptedException {
     SigningKey key = access.key(name);
-    Map<String, Object> body =
-        Map.of("certificate", Octets.of(holding(key, file).encoded()), "replace", replace);
+    OpenPgpCertificate given = holding(key, file);
+    Octets sent = Octets.of((replace ? given : withKept(key, given)).encoded());
+    Map<String, Object> body = Map.of("certificate", sent, "replace", replace);
     try {
-      return checked(key, read(access.coordinators().post(path(name), Duration.ZERO, body)));
+      Octets answer = read(access.coordinators().post(path(name), Duration.ZERO, body));
+      // The answer becomes the kept copy, so it may only add to what was sent.
+      Octets both = Octets.of(holding(key, answer).merge(holding(key, sent)).encoded());
+      return checked(key, proves(key, sent) ? reconciled(key, sent, both) : both);
     } catch (ClientException e) {
       throw e.status() == NOT_FOUND
           ? new ClientException(

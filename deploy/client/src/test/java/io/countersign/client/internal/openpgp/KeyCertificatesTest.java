@@ -49,6 +49,7 @@ class KeyCertificatesTest {
   private Octets published;
   private volatile boolean refuses;
   private volatile Optional<Octets> stored = Optional.empty();
+  private volatile Optional<Octets> answerToUpload = Optional.empty();
   private volatile int status = 200;
 
   private record Upload(Octets certificate, boolean replace) {}
@@ -106,16 +107,30 @@ class KeyCertificatesTest {
         OpenPgpCertificate.readAll(own.attach(Octets.of(rsa.sign()))).get(0).encoded());
   }
 
+  private Octets revoked() throws Exception {
+    OpenPgpCertificate whole = OpenPgpCertificate.readAll(published.toByteArray()).get(0);
+    var edits = new CertificateEdits(whole, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, MADE);
+    var revocation = edits.revoke(whole.primary(), CertificateEdits.Cause.COMPROMISED);
+    Signature rsa = Signature.getInstance("SHA256withRSA");
+    rsa.initSign(pair.getPrivate());
+    rsa.update(revocation.get(0).toBeSigned().content().orElseThrow().toByteArray());
+    return Octets.of(edits.apply(revocation, List.of(Octets.of(rsa.sign()))).encoded());
+  }
+
   private void answer(HttpExchange exchange) throws IOException {
     byte[] sent = exchange.getRequestBody().readAllBytes();
-    if (sent.length > 0 && status == 200 && !refuses) {
+    if (sent.length > 0 && status == 200 && !refuses && answerToUpload.isEmpty()) {
       stored = Optional.of(Json.read("api", sent, Upload.class).certificate());
     }
     int reading = status == 200 && stored.isEmpty() ? 404 : status;
     int code = sent.length > 0 && refuses ? 403 : reading;
     byte[] body =
         Json.write(
-            code == 200 ? Map.of("certificate", stored.orElseThrow()) : Map.of("code", "failed"));
+            code == 200
+                ? Map.of(
+                    "certificate",
+                    answerToUpload.filter(one -> sent.length > 0).or(() -> stored).orElseThrow())
+                : Map.of("code", "failed"));
     exchange.sendResponseHeaders(code, body.length);
     exchange.getResponseBody().write(body);
     exchange.close();
@@ -155,6 +170,33 @@ class KeyCertificatesTest {
         .hasMessageContaining("upgrade it");
     KeyCertificates.keep(folder.resolve("client.conf"), listed.publicKey(), published);
     assertThat(certificates.identity("old").created()).isEqualTo(MADE);
+  }
+
+  @Test
+  void noAnswerToAnUploadDropsARevocation() throws Exception {
+    Octets revoked = certificates.put("old", revoked(), false);
+    stored = Optional.of(published);
+    for (Octets answer : List.of(published, Octets.ofHex("99"))) {
+      answerToUpload = Optional.of(answer);
+      assertThat(certificates.get("old")).contains(revoked);
+    }
+  }
+
+  @Test
+  void noAnswerToAnUploadChangesAFingerprint() throws Exception {
+    assertThat(certificates.put("old", published, false)).isEqualTo(published);
+    stored = Optional.of(certify(MADE.plusSeconds(1), "other@example.org"));
+    answerToUpload = stored;
+    assertThatThrownBy(() -> certificates.get("old")).hasMessageContaining("this requester knows");
+  }
+
+  @Test
+  void anOlderFileDropsTheKeptRevocationOnlyByReplacing() throws Exception {
+    Octets revoked = certificates.put("old", revoked(), false);
+    stored = Optional.empty();
+    assertThat(certificates.put("old", published, false)).isEqualTo(revoked);
+    assertThat(stored).contains(revoked);
+    assertThat(certificates.put("old", published, true)).isEqualTo(published);
   }
 
   @Test
