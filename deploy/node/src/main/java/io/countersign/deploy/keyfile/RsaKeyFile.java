@@ -48,7 +48,7 @@ public final class RsaKeyFile {
    */
   public static ImportedKey read(Path file, Optional<Path> passphrase) throws IOException {
     KeyLocation location = KeyLocation.of(file);
-    byte[] bytes = SecretFile.readText(location.file());
+    byte[] bytes = content(location.file());
     try {
       if (OpenPgpPackets.recognises(bytes) || !location.fingerprint().isEmpty()) {
         return ImportedKey.of(
@@ -70,7 +70,7 @@ public final class RsaKeyFile {
 
   /** Returns true for a file of OpenPGP, whatever it holds. */
   public static boolean isOpenPgp(Path file) throws IOException {
-    byte[] bytes = SecretFile.readText(KeyLocation.of(file).file());
+    byte[] bytes = content(KeyLocation.of(file).file());
     try {
       return OpenPgpPackets.recognises(bytes);
     } finally {
@@ -81,7 +81,7 @@ public final class RsaKeyFile {
   /** Returns the public side of the key that {@link #read} takes, if the file is one of OpenPGP. */
   public static Optional<OpenPgpIdentity> identity(Path file) throws IOException {
     KeyLocation location = KeyLocation.of(file);
-    byte[] bytes = SecretFile.readText(location.file());
+    byte[] bytes = content(location.file());
     try {
       return Optional.of(bytes)
           .filter(OpenPgpPackets::recognises)
@@ -92,6 +92,20 @@ public final class RsaKeyFile {
                       Octets.of(one.certificate().encoded()), one.key().fingerprint()));
     } finally {
       Arrays.fill(bytes, (byte) 0);
+    }
+  }
+
+  private static byte[] content(Path file) throws IOException {
+    try {
+      return SecretFile.readText(file);
+    } catch (IOException e) {
+      if (String.valueOf(e.getMessage()).startsWith(file + " is too long")) {
+        throw new IOException(
+            e.getMessage()
+                + ". For an OpenPGP key, give the output of 'gpg --export-options export-minimal,no-export-attributes --export-secret-keys KEY'",
+            e);
+      }
+      throw e;
     }
   }
 

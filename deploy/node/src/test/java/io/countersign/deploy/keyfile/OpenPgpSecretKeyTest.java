@@ -111,6 +111,13 @@ class OpenPgpSecretKeyTest {
   }
 
   @Test
+  void saysHowToShortenALongExport() {
+    assertThatThrownBy(() -> imported(Arrays.copyOf(sample("plain.gpg"), 65537), "", ""))
+        .isInstanceOf(IOException.class)
+        .hasMessageContainingAll("is too long", "export-minimal");
+  }
+
+  @Test
   void saysWhyAFileCannotBeImported() throws IOException {
     refused(sample("ed25519.gpg"), "", "", "is not RSA");
     refused(sample("locked-public.asc"), "", "", "--export-secret-keys");
