@@ -30,6 +30,10 @@ import org.bouncycastle.util.Arrays;
  * signature.
  */
 public record KeyCertification(SigningKey key, SignatureAlgorithm algorithm, String userId) {
+  /** The first line of its description. The others are each a label and a value. */
+  public static final String DESCRIPTION =
+      "an OpenPGP key certification: it binds a user ID to a key";
+
   private static final String TITLE = "OpenPGP key certification of ";
   private static final int MAX_USER_ID_BYTES = 255;
 
@@ -185,7 +189,7 @@ public record KeyCertification(SigningKey key, SignatureAlgorithm algorithm, Str
     Octets fingerprint = OpenPgpKey.fingerprintOf(Arrays.copyOf(data, keyEnd));
     return Optional.of(
         List.of(
-            "an OpenPGP key certification: it binds a user ID to a key",
+            DESCRIPTION,
             "key fingerprint: " + OpenPgpKey.text(fingerprint),
             "user ID: " + new String(data, keyEnd + 5, length, StandardCharsets.UTF_8)));
   }

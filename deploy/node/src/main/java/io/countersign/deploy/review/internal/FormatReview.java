@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.client.internal.openpgp.KeyCertification;
 import java.util.List;
 
 /** Reviews the signing input of a signature format, such as the signature file of a JAR. */
@@ -17,7 +18,13 @@ final class FormatReview {
     for (; at < description.size() && description.get(at).startsWith(WARNING); at++) {
       page.warn(description.get(at).substring(WARNING.length()));
     }
-    if (at < description.size()) {
+    if (description.get(0).equals(KeyCertification.DESCRIPTION)) {
+      // As text, a user ID could start a row of its own.
+      description.stream()
+          .skip(at)
+          .map(line -> line.split(": ", 2))
+          .forEach(field -> page.field(field[0], field[1]));
+    } else if (at < description.size()) {
       page.text(String.join("\n", description.subList(at, description.size())));
     } else {
       TextReview.of(bytes, page);

@@ -9,8 +9,11 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Reviews an OpenPGP signature over a key by its signed packets, whatever the request calls it. */
@@ -18,6 +21,7 @@ public final class KeySignatureReview {
   static final String KIND = "OpenPGP key";
 
   private static final String STATE = "state that ";
+  private static final Pattern ABOUT_KEY = Pattern.compile(STATE + "key \\w+ ");
 
   private KeySignatureReview() {}
 
@@ -33,6 +37,20 @@ public final class KeySignatureReview {
   /** Returns true for the sentence of a signature that neither revokes nor binds. */
   static boolean isRoutine(String sentence) {
     return sentence.startsWith(STATE);
+  }
+
+  /** Leaves the key out of a routine sentence that follows one about the same key. */
+  static List<String> abridged(List<String> sentences) {
+    List<String> all = new ArrayList<>();
+    String last = "";
+    for (String sentence : sentences) {
+      Matcher start = ABOUT_KEY.matcher(sentence);
+      boolean routine = start.lookingAt();
+      all.add(
+          routine && last.startsWith(start.group()) ? start.replaceFirst("that it ") : sentence);
+      last = sentence;
+    }
+    return all;
   }
 
   /**
@@ -54,6 +72,7 @@ public final class KeySignatureReview {
                 !(KeyCertification.isNamedAsOne(request)
                     && request.subject() == null
                     && one.act() == Act.CERTIFY
+                    && one.time().equals(one.primary().created())
                     && one.expires().isEmpty()))
         .map(one -> describe(ring, request.key(), one, page));
   }

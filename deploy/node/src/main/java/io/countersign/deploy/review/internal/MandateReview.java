@@ -124,7 +124,7 @@ public final class MandateReview {
         List.of(new Review.Item("text", "", String.join("\n", body))),
         cut,
         List.copyOf(warnings),
-        Optional.of(headline(kinds, names)));
+        Optional.of(headline(kinds, KeySignatureReview.abridged(names))));
   }
 
   /** The requester chooses the names, so the kinds come first unless all entries are documents. */

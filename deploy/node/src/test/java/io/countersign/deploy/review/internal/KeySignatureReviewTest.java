@@ -27,6 +27,7 @@ class KeySignatureReviewTest {
   private static final SigningRequest ANY =
       MADE.request(new byte[1], RS256, "any", Instant.parse("2030-01-01T00:00:00Z")).request();
   private static final String NAME = "OpenPGP key signature: nothing much";
+  private static final String FIRST = "OpenPGP key certification of main";
   private static final String ONE_DAY = "050900015180";
   private static final String SIGNS = "021b02";
 
@@ -121,6 +122,40 @@ class KeySignatureReviewTest {
   }
 
   @Test
+  void aUserIdForgesNoLineOfAFirstCertification() {
+    for (String gap : List.of("\n", " ".repeat(66))) {
+      Review review = review(FIRST, certification("A" + gap + "key fingerprint: 00", 0));
+
+      assertThat(review.title()).startsWith("an OpenPGP key certification");
+      assertThat(review.body()).filteredOn(row -> row.startsWith("key fingerprint")).hasSize(1);
+    }
+  }
+
+  @Test
+  void aLaterCertificationShowsThatItEndsTheExpiryUnderAnyName() {
+    assertThat(review(FIRST, certification("A", 1)).body()).contains("expires: never");
+  }
+
+  @Test
+  void aBatchNamesAKeyOnceForItsUserIds() {
+    Batch batch =
+        Batch.of(
+            List.of(
+                entry(certification("A", 1), true),
+                entry(certification("B", 1), true),
+                entry(signed(0x1f, "", FOREIGN), true)));
+    var mandate =
+        new TestMandates(MADE, Instant.ofEpochSecond(ANY.notBefore())).of(Batch.PURPOSE, batch);
+
+    assertThat(
+            sentence(MandateReview.of(MADE.ring(), mandate, Map.of(), false))
+                .replaceAll("\\w{40}", "K"))
+        .endsWith(
+            "state that key K has the user ID A and never expires, that it has the user ID B"
+                + " and never expires, state that key K never expires");
+  }
+
+  @Test
   void aBatchLeadsWithItsRevocationAndWarnsOfAnEntryWithoutPackets() {
     byte[] expiry = signed(0x1f, ONE_DAY, OWN);
     List<Batch.Entry> entries =
@@ -139,6 +174,17 @@ class KeySignatureReviewTest {
 
     assertThat(sentence(review)).startsWith("sign 3 items (Document, OpenPGP key): revoke subkey ");
     assertThat(review.warnings()).anyMatch(text -> text.matches("entry 3: .*none can be shown.*"));
+  }
+
+  /** Has exactly the subpackets of a first certification. */
+  private static byte[] certification(String userId, int time) {
+    return Arrays.concatenate(
+        OWN,
+        hex("b4%08x".formatted(userId.length())),
+        userId.getBytes(StandardCharsets.UTF_8),
+        hex(
+            "0413010800250502%08x162104%s021b0304150a090804ff0000002b"
+                .formatted(time, "ab".repeat(20))));
   }
 
   private static Batch.Entry entry(byte[] bytes, boolean enclosed) {
