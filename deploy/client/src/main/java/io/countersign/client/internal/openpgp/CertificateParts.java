@@ -78,7 +78,14 @@ final class CertificateParts {
         .merge(
             Octets.of(one.getSignatureTrailer()),
             one,
-            (kept, copy) -> !isAgreed(part, kept) && isAgreed(part, copy) ? copy : kept);
+            (kept, copy) -> !isIntact(part, kept) && isIntact(part, copy) ? copy : kept);
+  }
+
+  /** Anybody can spoil a copy of a signature in its unhashed area. */
+  private boolean isIntact(KeyPacket part, PGPSignature one) {
+    return SelfSignatures.isRevocation(one)
+        ? SelfSignatures.isUnderstood(one)
+        : isAgreed(part, one);
   }
 
   /** Returns true if the part is a subkey, and the binding has its back-signature. */

@@ -9,6 +9,7 @@ import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,7 +29,19 @@ import org.bouncycastle.openpgp.PGPSignature;
 public final class ClearSignedFormat extends DocumentSignature {
   private static final String ESCAPE = "- ";
   private static final Pattern HASH_HEADER =
-      Pattern.compile("Hash: (?:SHA(?:1|224|256|384|512)[, ]{0,2}){1,5}");
+      Pattern.compile("Hash: (?:SHA(?:1|224|256|384|512)(?: ?, ?|$)){1,5}");
+
+  /** The names in a message's Hash headers, and its signature block. */
+  private record Frame(Set<String> hashes, Octets block) {
+    /** RFC 9580 ignores the names, but gpgv computes only the hashes that are listed. */
+    void requireListed(PGPSignature one) {
+      Optional<String> used =
+          Trailer.algorithm(one.getHashAlgorithm()).map(ClearSignedFormat::hashName);
+      if (!hashes.isEmpty() && used.isPresent() && !hashes.contains(used.get())) {
+        throw bad("the Hash header lacks " + used.get() + ", so gpg rejects the signed message");
+      }
+    }
+  }
 
   public ClearSignedFormat() {
     super(PGPSignature.CANONICAL_TEXT_DOCUMENT, "OpenPGP cleartext signature");
@@ -61,7 +75,7 @@ public final class ClearSignedFormat extends DocumentSignature {
   @Override
   List<PGPSignature> read(Optional<Path> document, Path signature, OutputStream data)
       throws IOException {
-    return Signatures.parse(split(signature, data));
+    return Signatures.parse(split(signature, data).block().toByteArray());
   }
 
   @Override
@@ -71,7 +85,9 @@ public final class ClearSignedFormat extends DocumentSignature {
     Trailer trailer = trailer(options);
     MessageDigest written = DocumentDigests.digest(options.algorithm().hashAlgorithm());
     OutputStream buffered = new BufferedOutputStream(out);
-    buffered.write(ClearText.bytes(Armor.SIGNED_MESSAGE + "\nHash: " + hashName(options) + "\n\n"));
+    buffered.write(
+        ClearText.bytes(
+            Armor.SIGNED_MESSAGE + "\nHash: " + hashName(options.algorithm()) + "\n\n"));
     try (ClearText text = new ClearText(Files.newInputStream(input))) {
       boolean first = true;
       for (String line = text.next(); line != null; line = text.next()) {
@@ -91,8 +107,8 @@ public final class ClearSignedFormat extends DocumentSignature {
     buffered.flush();
   }
 
-  private static String hashName(FormatOptions options) {
-    return options.algorithm().hashAlgorithm().replace("-", "");
+  private static String hashName(SignatureAlgorithm algorithm) {
+    return algorithm.hashAlgorithm().replace("-", "");
   }
 
   @Override
@@ -104,11 +120,13 @@ public final class ClearSignedFormat extends DocumentSignature {
   String verify(Optional<Path> document, Path signature, Signatures.Verifier verifier)
       throws IOException {
     // The signature follows the text but says how to hash it, so the file is read twice.
-    byte[] block = split(signature, OutputStream.nullOutputStream());
+    Frame frame = split(signature, OutputStream.nullOutputStream());
+    List<PGPSignature> found = Signatures.require(frame.block().toByteArray());
+    found.forEach(frame::requireListed);
     MessageDigest signed = DocumentDigests.digest("SHA-256");
     String details =
         verifier.verify(
-            Signatures.require(block),
+            found,
             out -> {
               signed.reset();
               split(signature, new DigestOutputStream(out, signed));
@@ -130,18 +148,20 @@ public final class ClearSignedFormat extends DocumentSignature {
   }
 
   /**
-   * Writes the text as it is hashed, and returns the signature block. Whatever else the file holds
-   * is rejected, because a reader would take it for signed.
+   * Writes the text as it is hashed, and returns its frame. Whatever else the file holds is
+   * rejected, because a reader would take it for signed.
    */
-  private static byte[] split(Path file, OutputStream canonical) throws IOException {
+  private static Frame split(Path file, OutputStream canonical) throws IOException {
     try (ClearText text = new ClearText(TextFile.open(file, DetachedSignatures.MAX_BYTES))) {
       if (!Armor.SIGNED_MESSAGE.equals(nextNotBlank(text))) {
         throw bad("there is unsigned text before the signed message");
       }
+      Set<String> hashes = new HashSet<>();
       for (String line = required(text); !line.isEmpty(); line = required(text)) {
         if (!HASH_HEADER.matcher(line).matches()) {
           throw bad("the signed message has an unsigned header other than Hash");
         }
+        hashes.addAll(List.of(line.substring("Hash: ".length()).split(" ?, ?", -1)));
       }
       String separator = "";
       for (String line = required(text); !line.equals(Armor.SIGNATURE); line = required(text)) {
@@ -162,7 +182,7 @@ public final class ClearSignedFormat extends DocumentSignature {
       if (!nextNotBlank(text).isEmpty()) {
         throw bad("there is unsigned text after the signature");
       }
-      return ClearText.bytes(block + Armor.SIGNATURE_END);
+      return new Frame(hashes, Octets.of(ClearText.bytes(block + Armor.SIGNATURE_END)));
     } catch (FormatException e) {
       throw e.kind() == FormatException.Kind.INPUT ? bad(String.valueOf(e.getMessage())) : e;
     }

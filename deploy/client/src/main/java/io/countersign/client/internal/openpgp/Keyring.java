@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,7 @@ public record Keyring(List<OpenPgpCertificate> certificates) {
   /**
    * A signature that holds.
    *
-   * @param lapsed true if every key that signed has expired or is revoked
+   * @param lapsed true if every key that signed has expired, is revoked or is not valid yet
    */
   public record Verdict(String sentence, boolean lapsed) {}
 
@@ -31,6 +32,15 @@ public record Keyring(List<OpenPgpCertificate> certificates) {
     /** Anybody can claim and revoke a subkey that has not agreed, so that counts for nothing. */
     boolean isJudged() {
       return key.signs() || (key.isPrimary() && key.revocation().isPresent());
+    }
+
+    Optional<String> lapse(Instant now) {
+      Instant start = Collections.max(List.of(key.created(), certificate.primary().created()));
+      return key.lapse(now)
+          .or(
+              () ->
+                  Optional.of("is valid only from " + start + " (check this machine's clock)")
+                      .filter(why -> start.isAfter(now)));
     }
 
     String name() {
@@ -90,7 +100,7 @@ public record Keyring(List<OpenPgpCertificate> certificates) {
         Optional<Issuer> issuer =
             issuers()
                 .filter(known -> known.isJudged() && Signatures.names(one, known.key().packet()))
-                .min(Comparator.comparing(known -> known.key().lapse(now).isEmpty()));
+                .min(Comparator.comparing(known -> known.lapse(now).isEmpty()));
         if (issuer.isPresent()) {
           judge(one, issuer.get(), data);
         } else {
@@ -118,7 +128,6 @@ public record Keyring(List<OpenPgpCertificate> certificates) {
       }
       boolean obvious = certificates.size() == 1 && issuer.key().isPrimary();
       issuer
-          .key()
           .lapse(now)
           .ifPresentOrElse(
               why ->

@@ -4,7 +4,6 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bouncycastle.bcpg.HashAlgorithmTags;
 import org.bouncycastle.bcpg.PacketTags;
@@ -113,6 +112,10 @@ final class SelfSignatures {
     return one.getHashAlgorithm() != HashAlgorithmTags.MD5
         && hashed.hasSubpacket(SignatureSubpacketTags.CREATION_TIME)
         && !one.getCreationTime().toInstant().isBefore(signer.getCreationTime().toInstant())
-        && IntStream.of(hashed.getCriticalTags()).allMatch(UNDERSTOOD::contains);
+        && isUnderstood(one);
+  }
+
+  static boolean isUnderstood(PGPSignature one) {
+    return UNDERSTOOD.containsAll(Signatures.criticalTags(one));
   }
 }

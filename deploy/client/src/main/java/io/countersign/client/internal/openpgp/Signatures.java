@@ -185,11 +185,21 @@ final class Signatures {
         && signature.getSignatureType() != PGPSignature.CANONICAL_TEXT_DOCUMENT) {
       throw bad("it is not a signature of a document");
     }
-    for (int tag : signature.getHashedSubPackets().getCriticalTags()) {
+    if (!signature.getHashedSubPackets().hasSubpacket(SignatureSubpacketTags.CREATION_TIME)) {
+      throw bad("it has no signed date");
+    }
+    for (int tag : criticalTags(signature)) {
       if (!UNDERSTOOD.contains(tag)) {
         throw bad("it has a critical subpacket of the unsupported type " + tag);
       }
     }
+  }
+
+  /** As in gpg, those of the unhashed area count too. */
+  static List<Integer> criticalTags(PGPSignature signature) {
+    return Stream.of(signature.getHashedSubPackets(), signature.getUnhashedSubPackets())
+        .flatMap(area -> Arrays.stream(area.getCriticalTags()).boxed())
+        .toList();
   }
 
   private static OutputStream updating(PGPSignature signature) {

@@ -14,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.countersign.client.internal.format.FormatTrial;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +68,17 @@ class ClearSignedFormatTest {
   @Test
   void refusesATextThatChangedBeforeItWasWritten() {
     assertFails(CHANGED, "changed", () -> trial.attach("b", DEFAULT, trial.prepare("a", DEFAULT)));
+  }
+
+  @Test
+  void aHashHeaderMustListTheSignaturesHashFunction() throws IOException {
+    String signed = trial.sign("a", DEFAULT);
+    for (String wrong : List.of("SHA512", "SHA512 SHA256", "SHA256SHA512")) {
+      assertFails(BAD_SIGNATURE, "header", () -> alone(signed.replace("SHA256", wrong)));
+    }
+    for (String right : List.of("", "Hash: SHA1, SHA256\n", "Hash: SHA256\nHash: SHA512\n")) {
+      assertThat(alone(signed.replace("Hash: SHA256\n", right))).startsWith("good");
+    }
   }
 
   @Test
