@@ -1,4 +1,4 @@
-/** What a process may know of a key file without reading its secrets. */
+/** Reads the public parts of a key file, and none of its secrets. */
 @NullMarked
 package io.countersign.deploy.keyfile.internal;
 
