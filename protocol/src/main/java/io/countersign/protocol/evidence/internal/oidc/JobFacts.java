@@ -1,6 +1,5 @@
 package io.countersign.protocol.evidence.internal.oidc;
 
-
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.SignedRequest;
 import java.util.Map;
