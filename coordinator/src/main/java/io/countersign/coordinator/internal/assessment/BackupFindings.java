@@ -115,11 +115,16 @@ final class BackupFindings {
     List<Step> steps = new ArrayList<>();
     // A copy keeps the lock that it was made with.
     shares.ifPresent(
-        known ->
-            known.living().stream()
-                .filter(
-                    key -> !Collections.disjoint(KeyFindings.withEarlierCards(known, key), parties))
-                .forEach(key -> steps.add(Cures.unlock(key.name()))));
+        known -> {
+          for (Ring.KeySet key : known.living()) {
+            List<String> earlier = KeyFindings.withEarlierCards(known, key);
+            if (!Collections.disjoint(earlier, parties)) {
+              UnlockCure.of(known, key, earlier).stream()
+                  .filter(step -> !steps.contains(step))
+                  .forEachOrdered(steps::add);
+            }
+          }
+        });
     renewals.forEach(
         (options, names) ->
             steps.add(Cures.run("backup", names, options.toArray(String[]::new)).administered()));

@@ -106,10 +106,6 @@ public final class Cures {
             : Step.byHand("replace the node, as docs/operate/recovery.md says"));
   }
 
-  static Step unlock(String key) {
-    return Step.run("key", "unlock", key).approvedBy("the approvers of key " + key);
-  }
-
   static Step addApprover(String devices, List<String> keys) {
     return Step.run(
             "member", "add", "ENROLMENT", "--device", devices, "--key", String.join(",", keys))

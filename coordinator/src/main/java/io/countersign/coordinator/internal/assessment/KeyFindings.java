@@ -4,7 +4,6 @@ import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.protocol.evidence.Custody;
-import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.internal.node.DeviceCondition;
@@ -88,15 +87,20 @@ final class KeyFindings {
     if (waits.stream().anyMatch(wait -> broken.contains(wait.device()))) {
       return Optional.empty();
     }
-    if (waits.stream().anyMatch(wait -> wait.reason().equals("locked"))) {
+    List<String> locked =
+        waits.stream()
+            .filter(wait -> wait.reason().equals("locked"))
+            .map(CustodyView.Wait::device)
+            .toList();
+    if (!locked.isEmpty()) {
       String key = order.phase().equals(CustodyView.COMMITTING) ? RingRecord.SWA : order.key();
       return Optional.of(
-          Finding.of(
+          new Finding(
               "resharing-locked",
               subject,
               State.NEEDS_STEP,
               "stands still, because the shares of key %s are locked".formatted(key),
-              Cures.unlock(key)));
+              UnlockCure.of(shares, ring.key(key).orElseThrow(), locked)));
     }
     if (waits.stream().anyMatch(this::isOfDevice)) {
       return Optional.empty();
@@ -137,14 +141,14 @@ final class KeyFindings {
         shares.holders(key, Share.USABLE::equals).size() - locked.size()
             >= key.record().threshold();
     return Optional.of(
-        Finding.of(
+        new Finding(
             "key-locked",
             "key " + key.name(),
             signs ? State.ADVICE : State.NEEDS_STEP,
             "is locked at %s%s"
                 .formatted(
                     Wording.list(locked), signs ? "" : ", so too few devices are armed to sign"),
-            Cures.unlock(key.name())));
+            UnlockCure.of(shares, key, locked)));
   }
 
   private Optional<Finding> lockOfOnePerson(Ring.KeySet key) {
@@ -154,32 +158,13 @@ final class KeyFindings {
       return Optional.empty();
     }
     return Optional.of(
-        Finding.of(
+        new Finding(
             "lock-behind",
             "locks of key " + key.name(),
             State.NEEDS_STEP,
-            "cannot be opened at %s, because a role and its holder are among their last cards, and count once"
+            "cannot be opened at %s, because a role is among their last cards, and its holders are revoked or needed for their own"
                 .formatted(Wording.list(stuck)),
-            handOverRole(key, stuck.get(0)),
-            Cures.unlock(key.name())));
-  }
-
-  private Step handOverRole(Ring.KeySet key, String device) {
-    Delegations delegations = ring.policy().delegations();
-    List<String> cards = shares.lock(key, device).orElseThrow().agents();
-    Optional<String> outsider =
-        shares.available(key, device).stream()
-            .filter(name -> !cards.contains(name) && delegations.role(name).isEmpty())
-            .filter(name -> ring.policy().person(name).isPresent())
-            .findFirst();
-    return cards.stream()
-        .filter(name -> delegations.role(name).isPresent())
-        .findFirst()
-        .flatMap(
-            role ->
-                outsider.map(
-                    name -> Step.run("member", "add-role", role, "--holders", name).administered()))
-        .orElseGet(() -> Step.byHand("add a person, and give them the role"));
+            UnlockCure.of(shares, key, stuck)));
   }
 
   private Optional<Finding> lockProblem(Ring.KeySet key) {
@@ -187,13 +172,13 @@ final class KeyFindings {
     List<String> earlier = withEarlierCards(shares, key);
     if (!earlier.isEmpty()) {
       return Optional.of(
-          Finding.of(
+          new Finding(
               "lock-behind",
               subject,
               State.ADVICE,
               "are for earlier cards at %s, so new cards open nothing there, and the next loss of a card can lose the share"
                   .formatted(Wording.list(earlier)),
-              Cures.unlock(key.name())));
+              UnlockCure.of(shares, key, earlier)));
     }
     return shares.holders(key, state -> !state.isBroken()).stream()
         .flatMap(device -> shares.lock(key, device).stream())

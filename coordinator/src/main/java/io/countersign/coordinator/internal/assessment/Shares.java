@@ -188,7 +188,7 @@ final class Shares {
   }
 
   /** A person and their role count once. */
-  private int distinct(List<String> names, String without) {
+  int distinct(List<String> names, String without) {
     return roster.distinct(
         names.stream().filter(name -> !name.equals(without)).toList(),
         holder -> !holder.name().equals(without));

@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
@@ -148,6 +149,60 @@ class AssessmentTest {
 
     assertThat(commands(only("lock-behind", State.ADVICE))).containsExactly("key unlock main");
     assertThat(assessment().margins()).anyMatch(one -> one.needed().equals(List.of("ada", "bo")));
+  }
+
+  /** Leaves one lock to cy and the role desk, whose only holder has left. */
+  private void vacateRole(String mode) {
+    people.take(ring, people.add(RingChange.of(ring), "dee", DEVICES));
+    people.take(
+        ring,
+        new TestDelegation(people, ring).addRole(RingChange.of(ring), "desk", DEVICES, "dee"));
+    people.take(ring, RingChange.of(ring).revoke("dee"));
+    lock(mode);
+    reports.lock("device-1", LockState.LOCKED, "for earlier cards", "cy", "desk");
+  }
+
+  private void assertHandsOverTheRole(String cause) {
+    assertThat(assessment().findings())
+        .filteredOn(one -> one.cause().equals(cause))
+        .singleElement()
+        .satisfies(
+            one ->
+                assertThat(commands(one))
+                    .startsWith("member add-role desk --holders ada", "key unlock main"));
+  }
+
+  @Test
+  void aVacantRoleGetsAHolderBeforeItsLockIsRenewed() {
+    vacateRole(Custody.Storage.REQUEST);
+    assertHandsOverTheRole("lock-behind");
+  }
+
+  @Test
+  void aVacantRoleGetsAHolderBeforeItsDeviceIsArmed() {
+    vacateRole(Custody.Storage.ARMING);
+    assertHandsOverTheRole("key-locked");
+  }
+
+  @Test
+  void aVacantRoleGetsAHolderBeforeItsDeviceIsBackedUp() {
+    backUp("device-1", "ada", "bo");
+    vacateRole(Custody.Storage.REQUEST);
+    people.take(ring, RingChange.of(ring).revoke("bo"));
+    assertHandsOverTheRole("backup-due");
+  }
+
+  @Test
+  void aVacantRoleGetsAHolderOnlyIfAResharingWaitsForItsLock() {
+    vacateRole(Custody.Storage.REQUEST);
+    people.take(ring, RingChange.of(ring).refresh(MAIN));
+    reports.blocked("device-1", "locked");
+    assertHandsOverTheRole("resharing-locked");
+
+    reports.lock("device-1", LockState.LOCKED, "", "ada", "bo", "cy");
+    reports.lock("device-2", LockState.LOCKED, "for earlier cards", "cy", "desk");
+    assertThat(commands(only("resharing-locked", State.NEEDS_STEP)))
+        .containsExactly("key unlock main");
   }
 
   @Test

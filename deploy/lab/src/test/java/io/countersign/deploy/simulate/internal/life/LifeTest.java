@@ -26,7 +26,8 @@ class LifeTest {
           96L, // Backups are listed before the commit of a resharing, and sealed after it.
           182L, // A role and its holder are the last cards of every lock.
           976L, // Devices whose locks are lost are asked to vote for another card.
-          1569L); // A role and its holder would be the last cards of a lock.
+          1569L, // A role and its holder would be the last cards of a lock.
+          820043L); // One lock needs a role whose holder is revoked.
 
   /** Short lives without faults, each of which needs another cure. */
   private static final List<List<Life.Event>> TROUBLES =

@@ -1,0 +1,43 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.protocol.evidence.Delegations;
+import io.countersign.protocol.evidence.Ring;
+import java.util.List;
+import java.util.Optional;
+
+/** The steps that open a key's locks at some devices. A role may need another holder first. */
+final class UnlockCure {
+  private UnlockCure() {}
+
+  static List<Step> of(Shares shares, Ring.KeySet key, List<String> devices) {
+    Step unlock =
+        Step.run("key", "unlock", key.name()).approvedBy("the approvers of key " + key.name());
+    List<String> stuck = devices.stream().filter(one -> shares.lacksPeople(key, one)).toList();
+    // The admin key signs the change of holders, so its other locks are opened first.
+    if (stuck.isEmpty() || (Shares.isAdmin(key) && stuck.size() < devices.size())) {
+      return List.of(unlock);
+    }
+    return List.of(handOverRole(shares, key, stuck.get(0)), unlock);
+  }
+
+  /** Pairs a role and a person, neither of whom counts towards the lock so far. */
+  private static Step handOverRole(Shares shares, Ring.KeySet key, String device) {
+    Delegations delegations = shares.ring().policy().delegations();
+    List<String> cards = shares.lock(key, device).orElseThrow().agents();
+    int people = shares.distinct(cards, "");
+    List<String> unneeded =
+        shares.available(key, device).stream()
+            .filter(name -> !cards.contains(name) && delegations.role(name).isEmpty())
+            .filter(name -> shares.ring().policy().person(name).isPresent())
+            .filter(name -> shares.distinct(cards, name) == people)
+            .toList();
+    Optional<String> role =
+        cards.stream()
+            .filter(name -> delegations.role(name).isPresent())
+            .filter(name -> shares.distinct(cards, name) == people)
+            .findFirst();
+    return role.isEmpty() || unneeded.isEmpty()
+        ? Step.byHand("add a person, and give them the role")
+        : Step.run("member", "add-role", role.get(), "--holders", unneeded.get(0)).administered();
+  }
+}
