@@ -112,6 +112,7 @@ class VerifiedRecordsTest {
   @ValueSource(ints = {0, 1, 2})
   void aCopyWithAWrongSignatureIsRefused(int sequence) throws IOException {
     load(chain);
+    load(chain); // From now on, copies are compared with this one's bytes.
     String text = chain.get(sequence);
     String other = chain.get((sequence + 1) % chain.size());
     chain.set(
@@ -121,6 +122,22 @@ class VerifiedRecordsTest {
     assertThatThrownBy(() -> load(chain))
         .isInstanceOfSatisfying(
             EvidenceException.class, e -> assertThat(e.check()).isEqualTo("ring-record:signature"));
+  }
+
+  @Test
+  void aCopyWithOtherLineEndsIsEqualAndOneWithMoreTextIsNot() throws IOException {
+    load(chain);
+    Ring known = load(chain);
+    Path first = copy(chain);
+    Path last = new RecordFiles(first).file(2);
+
+    Files.writeString(last, chain.get(2) + "\r\n");
+    assertThat(VerifiedRecords.load(first, RING.pin()).record()).isSameAs(known.record());
+    Files.writeString(last, chain.get(2) + "\nmore");
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> VerifiedRecords.load(first, RING.pin()))
+          .isInstanceOf(EvidenceException.class);
+    }
   }
 
   @Test

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 
 /**
  * The result of verifying a chain of records.
@@ -31,12 +32,18 @@ public record VerifiedChain(Ring ring, Octets texts) {
 
   /** Returns true if a party's records begin with exactly these texts. */
   public boolean isStoredIn(RecordFiles files) throws IOException {
+    return isStoredIn(files, text -> {});
+  }
+
+  boolean isStoredIn(RecordFiles files, Consumer<String> read) throws IOException {
     if (!Files.exists(files.file(ring.sequence()))) {
       return false;
     }
     Octets found = ring.genesis();
     for (long sequence = 0; sequence <= ring.sequence(); sequence++) {
-      found = digest(found, files.text(sequence).orElse(""));
+      String text = files.text(sequence).orElse("");
+      read.accept(text);
+      found = digest(found, text);
     }
     return found.equals(texts);
   }

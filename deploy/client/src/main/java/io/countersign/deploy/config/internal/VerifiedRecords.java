@@ -23,6 +23,8 @@ public final class VerifiedRecords {
   /** Kept apart, so that a copy that lags does not displace the longest. */
   private volatile SoftReference<VerifiedChain> shorter = new SoftReference<>(null);
 
+  private final ChainCopies copies = new ChainCopies();
+
   /** Starts from a chain that the caller trusts. */
   public VerifiedRecords(Optional<VerifiedChain> trusted) {
     longest = new SoftReference<>(trusted.orElse(null));
@@ -57,7 +59,7 @@ public final class VerifiedRecords {
 
   private VerifiedChain start(RecordFiles files, Octets pin) throws IOException {
     for (Optional<VerifiedChain> chain : List.of(known(longest, pin), known(shorter, pin))) {
-      if (chain.isPresent() && chain.get().isStoredIn(files)) {
+      if (chain.isPresent() && copies.isCopy(files, chain.get())) {
         return chain.get();
       }
     }

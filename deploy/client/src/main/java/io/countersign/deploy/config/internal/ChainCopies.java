@@ -1,0 +1,55 @@
+package io.countersign.deploy.config.internal;
+
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.ref.SoftReference;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Recognizes copies of a verified chain. The first is hashed, and later ones are compared with its
+ * bytes, which is faster. Thread-safe.
+ */
+final class ChainCopies {
+  /** Each line has its own reference, since a whole chain need not fit into the heap. */
+  private record Hashed(Octets digest, List<SoftReference<byte[]>> lines) {}
+
+  private volatile @Nullable Hashed last;
+
+  /** Gives the result of {@link VerifiedChain#isStoredIn(RecordFiles)}. */
+  boolean isCopy(RecordFiles files, VerifiedChain chain) throws IOException {
+    Hashed known = last;
+    if (known != null && known.digest().equals(chain.texts()) && hasSameBytes(files, known)) {
+      return true;
+    }
+    List<SoftReference<byte[]>> lines = new ArrayList<>();
+    boolean same =
+        chain.isStoredIn(
+            files,
+            text -> lines.add(new SoftReference<>((text + "\n").getBytes(StandardCharsets.UTF_8))));
+    if (same) {
+      last = new Hashed(chain.texts(), lines);
+    }
+    return same;
+  }
+
+  private static boolean hasSameBytes(RecordFiles files, Hashed known) {
+    // From the end, where a copy that lags differs.
+    for (int sequence = known.lines().size() - 1; sequence >= 0; sequence--) {
+      byte[] line = known.lines().get(sequence).get();
+      try (InputStream in = Files.newInputStream(files.file(sequence))) {
+        if (line == null || !Arrays.equals(line, in.readNBytes(line.length + 1))) {
+          return false;
+        }
+      } catch (IOException unreadable) {
+        return false;
+      }
+    }
+    return true;
+  }
+}
