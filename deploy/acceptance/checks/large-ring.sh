@@ -60,7 +60,7 @@ reads() { "$countersign" admin formats | has_line -E "^  $1 +reads up to $2 \(re
 for node in coordinator amber basalt; do start "$countersign" "$node"; done
 start "$released" quay
 until_true 180 reads quay 1
-for node in amber basalt; do until_true 180 reads "$node" 4; done
+for node in amber basalt; do until_true 180 reads "$node" 5; done
 
 # 1. Nothing is signed or dealt while a node is older or unknown.
 expect 5 "$countersign" admin revoke d12 2>"$work/said.log"
@@ -72,7 +72,7 @@ say "refused while the agents' node runs the release and ten devices are silent"
 
 stop quay
 start "$countersign" quay
-until_true 180 reads quay 4
+until_true 180 reads quay 5
 expect 0 "$countersign" admin formats --confirm "$(IFS=, && echo "cobalt,${idle[*]}")" >/dev/null
 
 # 2. New keys arrive in two records; the next change is one small record; both commands can be repeated.
