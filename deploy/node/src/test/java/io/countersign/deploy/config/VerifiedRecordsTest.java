@@ -133,8 +133,8 @@ class VerifiedRecordsTest {
 
     Files.writeString(last, chain.get(2) + "\r\n");
     assertThat(VerifiedRecords.load(first, RING.pin()).record()).isSameAs(known.record());
-    Files.writeString(last, chain.get(2) + "\nmore");
-    for (int attempt = 0; attempt < 2; attempt++) {
+    for (String more : List.of("\nmore", "!", "!")) {
+      Files.writeString(last, chain.get(2) + more);
       assertThatThrownBy(() -> VerifiedRecords.load(first, RING.pin()))
           .isInstanceOf(EvidenceException.class);
     }

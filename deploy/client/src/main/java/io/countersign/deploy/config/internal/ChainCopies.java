@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,8 +31,7 @@ final class ChainCopies {
     List<SoftReference<byte[]>> lines = new ArrayList<>();
     boolean same =
         chain.isStoredIn(
-            files,
-            text -> lines.add(new SoftReference<>((text + "\n").getBytes(StandardCharsets.UTF_8))));
+            files, text -> lines.add(new SoftReference<>(text.getBytes(StandardCharsets.UTF_8))));
     if (same) {
       last = new Hashed(chain.texts(), lines);
     }
@@ -42,14 +42,22 @@ final class ChainCopies {
     // From the end, where a copy that lags differs.
     for (int sequence = known.lines().size() - 1; sequence >= 0; sequence--) {
       byte[] line = known.lines().get(sequence).get();
-      try (InputStream in = Files.newInputStream(files.file(sequence))) {
-        if (line == null || !Arrays.equals(line, in.readNBytes(line.length + 1))) {
-          return false;
-        }
-      } catch (IOException unreadable) {
+      if (line == null || !holds(files.file(sequence), line)) {
         return false;
       }
     }
     return true;
+  }
+
+  /** Record 0 is stored without a line end, and the others with one. */
+  private static boolean holds(Path file, byte[] line) {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] found = new byte[line.length + 2];
+      int more = in.readNBytes(found, 0, found.length) - line.length;
+      return (more == 0 || (more == 1 && found[line.length] == '\n'))
+          && Arrays.equals(line, 0, line.length, found, 0, line.length);
+    } catch (IOException unreadable) {
+      return false;
+    }
   }
 }
