@@ -9,7 +9,7 @@ import java.util.List;
  * the changes; the preceding record's hash fixes the rest. Changes too long for one signed document
  * span consecutive records, and only the last of these takes effect.
  *
- * @param v version: 2 for a {@link RecordDelta}, 3 to 5 for a {@link ConfigurationDelta}
+ * @param v version: 2 for a {@link RecordDelta}, 3 to 6 for a {@link ConfigurationDelta}
  * @param previous SHA-256 of the preceding payload, hex
  * @param issued epoch seconds; equal to the preceding record's unless this one completes its
  *     changes

@@ -43,7 +43,7 @@ final class RingSuccession {
     require(GuardRules.keepsDevices(last, next), "it gives a device a guard, or takes one away");
     require(
         !content.hasSameContent(before.configuration())
-            || Feature.DIRECT_UPGRADE.begins(before.formatVersion, version),
+            || Versions.isUpgrade(before.formatVersion, version),
         "it changes nothing");
   }
 

@@ -170,8 +170,8 @@ class RecordDraftTest {
         "Unrecognized field",
         whole(Json.writeAscii(RecordDelta.between(ring.record(), revocation())), "\"x\":1,"));
     refused(
-        "this is version 6, this build reads up to 5; upgrade",
-        good.replace("{\"v\":2,", "{\"v\":6,\"x\":1,").getBytes(UTF_8));
+        "this is version 7, this build reads up to 6; upgrade",
+        good.replace("{\"v\":2,", "{\"v\":7,\"x\":1,").getBytes(UTF_8));
   }
 
   /** Signed records keep this form for ever. */

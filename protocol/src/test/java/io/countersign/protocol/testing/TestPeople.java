@@ -105,12 +105,15 @@ public final class TestPeople {
     return text;
   }
 
-  /** Moves a ring to the latest version of records, and returns the record that does only that. */
+  /** Moves a ring to the default version of records, and returns the record that does only that. */
   public String upgrade(Ring ring) {
+    return upgrade(ring, Versions.DEFAULT_RECORDS);
+  }
+
+  /** Does the same for a given version. */
+  public String upgrade(Ring ring, int version) {
     String text =
-        signed(
-            RecordDraft.of(ring, ring.configuration(), Versions.RECORDS, Wire.MAX_CONTENT)
-                .unsigned());
+        signed(RecordDraft.of(ring, ring.configuration(), version, Wire.MAX_CONTENT).unsigned());
     ring.take(ring.next(text));
     return text;
   }

@@ -17,7 +17,7 @@ import java.util.Optional;
  * The chain ends before the first that does not.
  */
 final class RecordChain {
-  private static final int LATEST_VERSION = 5;
+  private static final int LATEST_VERSION = 6;
   private static final List<String> MEMBERS = List.of("parties", "agents", "keys");
 
   /** The lists of the policy that the judge reads, with their place in a record or a change. */

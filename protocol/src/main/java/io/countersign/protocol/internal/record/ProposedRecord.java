@@ -15,7 +15,7 @@ import io.countersign.protocol.evidence.internal.change.LocalChange;
 import io.countersign.protocol.evidence.internal.change.PinnedKeys;
 import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
-import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.PublicKey;
@@ -108,8 +108,7 @@ public final class ProposedRecord {
 
   /** Keeps an upgrade out of renewals, local changes and parts, where it would go unapproved. */
   private static void requireBareUpgrade(byte[] document, Configuration next, Ring ring) {
-    if (Feature.DIRECT_UPGRADE.begins(
-        ring.formatVersion(), AdminDocument.proposedVersion(document, ring))) {
+    if (Versions.isUpgrade(ring.formatVersion(), AdminDocument.proposedVersion(document, ring))) {
       require(
           next.hasSameContent(ring.configuration())
               && next.record().issued() == ring.record().issued()

@@ -32,9 +32,9 @@ public record RingUpgrade(Optional<String> operator, boolean bindsKeys) {
   public ChangeResult apply(RingUpdater updater) throws IOException, InterruptedException {
     Ring ring = updater.ring();
     if (!settings(ring).changesNothing()) {
-      if (ring.formatVersion() < Versions.RECORDS) {
+      if (ring.formatVersion() < Versions.DEFAULT_RECORDS) {
         RecordReaders.of(updater.session(), updater.folder())
-            .require(ring.record(), Versions.RECORDS, REASON);
+            .require(ring.record(), Versions.DEFAULT_RECORDS, REASON);
         updater.progress("this takes two requests: the requesters' settings, and then the upgrade");
         updater.laterSteps().expect();
       }
@@ -44,9 +44,9 @@ public record RingUpgrade(Optional<String> operator, boolean bindsKeys) {
       }
       updater.laterSteps().neededOnlyIf(false);
     }
-    updater.requireVersion(Versions.RECORDS, REASON);
+    updater.requireVersion(Versions.DEFAULT_RECORDS, REASON);
     Ring before = updater.ring().snapshot();
-    updater.summarizeBy(diff -> diff.withVersion(before.formatVersion(), Versions.RECORDS));
+    updater.summarizeBy(diff -> diff.withVersion(before.formatVersion(), Versions.DEFAULT_RECORDS));
     return updater.apply(RingChange::of, outcome(before));
   }
 

@@ -68,7 +68,13 @@ public enum Feature {
   SHARE_OFFSETS(5),
 
   /** Nothing is taken away until those who remain have shown that they suffice. */
-  SURVIVAL_PROOFS(5);
+  SURVIVAL_PROOFS(5),
+
+  /** An approval states what its approver saw. */
+  SEEN_STATEMENTS(6),
+
+  /** A key's limits can name a group of formats, and demand comparison. */
+  KEY_FORMATS(6);
 
   private final int version;
 

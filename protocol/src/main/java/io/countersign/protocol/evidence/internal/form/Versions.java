@@ -19,7 +19,10 @@ public final class Versions {
    * The latest version of ring records and key records that this build reads. A node announces it,
    * and a ring writes no record that one of its nodes cannot read.
    */
-  public static final int RECORDS = 5;
+  public static final int RECORDS = 6;
+
+  /** The version to which a ring is upgraded by default. Release 0.5.0 reads no later one. */
+  public static final int DEFAULT_RECORDS = 5;
 
   /**
    * The first version of ring records in which a consent carries the devices' votes, naming a build
@@ -40,6 +43,11 @@ public final class Versions {
       };
 
   private Versions() {}
+
+  /** Returns true if a record of version {@code to} is an upgrade, which changes nothing else. */
+  public static boolean isUpgrade(int from, int to) {
+    return to > from && Feature.DIRECT_UPGRADE.in(to);
+  }
 
   /** Returns the latest readable version of a type, or empty if the type is not versioned. */
   public static OptionalInt latest(Class<?> type) {

@@ -128,7 +128,7 @@ public final class Life {
       }
       // Not a draw, so that the seeds of known faults keep their lives.
       boolean latest = seed % 9 >= 7;
-      return new Plan(shape, latest ? Versions.RECORDS : version, hostile, faulty, events);
+      return new Plan(shape, latest ? Versions.DEFAULT_RECORDS : version, hostile, faulty, events);
     }
   }
 
@@ -239,7 +239,12 @@ public final class Life {
   public static Outcome runWithoutDealer(long seed, @Nullable Consumer<String> reader) {
     Plan drawn = Plan.of(seed);
     var plan =
-        new Plan(drawn.shape(), Versions.RECORDS, drawn.hostile(), drawn.faulty(), drawn.events());
+        new Plan(
+            drawn.shape(),
+            Versions.DEFAULT_RECORDS,
+            drawn.hostile(),
+            drawn.faulty(),
+            drawn.events());
     return run(seed, plan, KeyType.ED25519, reader);
   }
 
