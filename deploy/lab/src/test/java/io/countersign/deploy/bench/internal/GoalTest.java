@@ -11,7 +11,7 @@ import java.util.Locale;
 import org.junit.jupiter.api.Test;
 
 class GoalTest {
-  /** The first cell of the goal's row in the manual. */
+  /** The first cell of the goal's row in the table. */
   private static String label(Goal goal) {
     return switch (goal) {
       case ARITHMETIC -> "Arithmetic's share in a batch";
@@ -27,11 +27,11 @@ class GoalTest {
   }
 
   @Test
-  void theManualStatesEveryTarget() throws IOException {
-    List<String> manual = Files.readAllLines(Path.of("../docs/develop/testing.md"));
+  void theTableStatesEveryTarget() throws IOException {
+    List<String> table = Files.readAllLines(Path.of("../acceptance/benchmarks/thresholds.md"));
     for (Goal goal : Goal.values()) {
       Row row = goal.row("", 1, "");
-      assertThat(manual.stream().filter(line -> line.startsWith("| " + label(goal) + " |")))
+      assertThat(table.stream().filter(line -> line.startsWith("| " + label(goal) + " |")))
           .as(goal.name())
           .singleElement()
           .asString()
