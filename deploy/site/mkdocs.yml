@@ -32,6 +32,7 @@ nav:
       - start/tutorial.md
       - start/comparison.md
       - start/security.md
+      - start/what-is-tested.md
   - Guides:
       - guides/add-and-remove-a-person.md
       - guides/ssh-certificates.md
@@ -89,6 +90,7 @@ nav:
           - operate/backups.md
           - operate/recovery.md
           - operate/upgrading.md
+          - operate/older-rings.md
           - reference/release-notes.md
           - operate/performance.md
       - Service and releases:
