@@ -3,7 +3,8 @@ package io.countersign.deploy.bench.internal;
 import io.countersign.deploy.bench.Row;
 
 /**
- * Every target of the benchmarks. All are ratios, and benchmarks/thresholds.md states the same ones.
+ * Every target of the benchmarks. All are ratios, and benchmarks/thresholds.md states the same
+ * ones.
  */
 public enum Goal {
   SIGN(Row.MOST, 0.6),
