@@ -2,6 +2,7 @@ package io.countersign.agent;
 
 import io.countersign.agent.internal.Builds;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
@@ -69,6 +70,11 @@ record BuildCheck(
       case DIFFERS ->
           Optional.of(Refusal.of(Refusal.Code.NOT_AUTHORIZED, Rebuilders.DIFFERS, found.detail()));
     };
+  }
+
+  /** Returns what the machine has seen once it has no {@link #objection}. */
+  Seen seen() {
+    return comment.isEmpty() ? Seen.NOTHING : Seen.MATCHED;
   }
 
   /** Waiting for a builder is routine, and stays out of the audit log. */

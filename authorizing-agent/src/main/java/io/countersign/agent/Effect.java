@@ -1,6 +1,7 @@
 package io.countersign.agent;
 
 import io.countersign.protocol.evidence.Approval;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
@@ -18,12 +19,13 @@ sealed interface Effect {
    *
    * @param after the link that an approval of version 2 follows; absent for version 1
    * @param comment signed with it, unless empty
+   * @param seen absent in a ring whose approvals do not state it
    */
-  record SignWithCard(Octets request, Approval approval, Optional<String> after, String comment)
+  record SignWithCard(Octets request, Approval approval, Optional<String> after, String comment, Optional<Seen> seen)
       implements Effect {
     /** Asks for an approval without a comment. */
     public SignWithCard(Octets request, Approval approval, Optional<String> after) {
-      this(request, approval, after, "");
+      this(request, approval, after, "", Optional.empty());
     }
 
     /** Asks for an approval of version 1. */

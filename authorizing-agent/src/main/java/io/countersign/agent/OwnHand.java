@@ -3,6 +3,7 @@ package io.countersign.agent;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -121,7 +122,7 @@ public final class OwnHand {
    */
   public SignedApproval approve(Octets id, String signedRequest, @Nullable Octets content) {
     Entitlement first = entitlements(id, signedRequest, content).get(0);
-    return first.check().sign(first.check().approvalOf(first.verified()), "", via, "", card());
+    return first.check().sign(first.check().approvalOf(first.verified()), "", via, "", Seen.NOTHING, card());
   }
 
   /**
@@ -170,6 +171,15 @@ public final class OwnHand {
       Map<String, List<String>> chains,
       Duration validFor,
       String comment) {
+    return approveAll(id, signedRequest, content, chains, validFor, comment, Seen.NOTHING);
+  }
+
+  /**
+   * As the other overloads, which state {@link Seen#NOTHING}.
+   *
+   * @param seen how the caller checked the content; signed from record version 6 on
+   */
+  public List<SignedApproval> approveAll(Octets id, String signedRequest, @Nullable Octets content, Map<String, List<String>> chains, Duration validFor, String comment, Seen seen) {
     List<SignedApproval> approvals = new ArrayList<>();
     for (Step step : steps(id, signedRequest, content, chains)) {
       RequestCheck check = step.at().check();
@@ -178,8 +188,7 @@ public final class OwnHand {
               check.approvalOf(step.at().verified(), validFor),
               step.after(),
               via,
-              comment,
-              card()));
+              comment, seen, card()));
     }
     return approvals;
   }

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -227,11 +228,11 @@ final class RequestCheck {
 
   /** Signs an approval in the version that the ring's records call for. */
   SignedApproval sign(Approval approval, String after, ApproverCard card) {
-    return sign(approval, after, Via.NONE, "", card);
+    return sign(approval, after, Via.NONE, "", Seen.NOTHING, card);
   }
 
   /** Signs an approval with the proof that others gave it, and a comment unless that is empty. */
-  SignedApproval sign(Approval approval, String after, Via via, String comment, ApproverCard card) {
+  SignedApproval sign(Approval approval, String after, Via via, String comment, Seen seen, ApproverCard card) {
     if (!isVersion2()) {
       check(
           comment.isEmpty(),
@@ -239,9 +240,10 @@ final class RequestCheck {
           "a comment needs records of version 3, which the ring's first enrolled person brings: leave the comment out");
       return SignedApproval.sign(approval, card.serial(), card::sign);
     }
-    return ApprovalV2.of(approval, ring.policy().kind(agent.name()), after, via)
-        .withComment(comment)
-        .sign(card.serial(), CardSigners.of(card, ring));
+    ApprovalV2 payload = ApprovalV2.of(approval, ring.policy().kind(agent.name()), after, via)
+        .withComment(comment);
+// A node that signs for delegates has seen nothing itself: their statements speak.
+return stated(seen).filter(any -> via.statements().isEmpty()).map(payload::withSeen).orElse(payload).sign(card.serial(), CardSigners.of(card, ring));
   }
 
   /**
@@ -275,6 +277,11 @@ final class RequestCheck {
   /** Returns the agent's rules, if it is a machine that has any. */
   List<MachineRule> rules() {
     return ring.policy().machine(agent.name()).map(AccessPolicy.Machine::rules).orElse(List.of());
+  }
+
+  /** Returns the statement, unless some of the ring's nodes might not read it. */
+  Optional<Seen> stated(Seen seen) {
+    return Feature.SEEN_STATEMENTS.in(ring.formatVersion()) ? Optional.of(seen) : Optional.empty();
   }
 
   /** Returns true if the ring's approvals are of version 2. */

@@ -5,12 +5,14 @@ import io.countersign.agent.OwnHand;
 import io.countersign.agent.internal.CardSigners;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -110,10 +112,11 @@ public record Authority(Acting acting, String certificate) {
 
   /** Signs the statement that asks the node to act. */
   public String statement(
-      Ring ring, ApproverCard card, String act, String comment, SignedRequest signed, Instant now) {
+      Ring ring, ApproverCard card, String act, String comment, Seen seen, SignedRequest signed, Instant now) {
     String id = acting.certificate().map(DelegationCertificate::id).orElse("");
-    return Statement.of(card.name(), act, acting.principal(), id, signed, now)
-        .withComment(comment)
-        .sign(card.serial(), CardSigners.of(card, ring));
+    Statement said = Statement.of(card.name(), act, acting.principal(), id, signed, now)
+        .withComment(comment);
+boolean states = act.equals(Statement.APPROVE) && Feature.SEEN_STATEMENTS.in(ring.formatVersion());
+return (states ? said.withSeen(seen) : said).sign(card.serial(), CardSigners.of(card, ring));
   }
 }

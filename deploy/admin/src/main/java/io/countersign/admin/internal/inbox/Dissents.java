@@ -8,6 +8,7 @@ import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
 import io.countersign.coordinator.InboxView;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
@@ -54,7 +55,7 @@ public final class Dissents {
         Matter matter = new Matter(request, Octets.EMPTY, Map.of(), Map.of(), 0, reason);
         return person
             .delegating()
-            .act(person.atNode().get(), act, /* comment= */ "", asked.signed(), matter);
+            .act(person.atNode().get(), act, /* comment= */ "", Seen.NOTHING, asked.signed(), matter);
       }
       SignedDissent own = person.hand().dissent(asked.signed().id(), request, act, reason);
       return Outcome.done(List.of(), List.of(own.jws().text()), List.of());

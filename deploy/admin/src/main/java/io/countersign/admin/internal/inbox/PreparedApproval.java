@@ -10,6 +10,7 @@ import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.form.Remarks;
@@ -168,7 +169,7 @@ public final class PreparedApproval {
         Matter matter = new Matter(text, content, asked.chains(), offers, validFor.toSeconds(), "");
         return person
             .delegating()
-            .act(person.atNode().get(), Statement.APPROVE, comment, asked.signed(), matter);
+            .act(person.atNode().get(), Statement.APPROVE, comment, Seen.NOTHING, asked.signed(), matter);
       }
       List<String> signed = new ArrayList<>();
       List<String> notes = new ArrayList<>();

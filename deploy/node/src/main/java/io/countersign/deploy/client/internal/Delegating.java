@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
@@ -97,11 +98,11 @@ public record Delegating(Ring ring, ApproverCard card, Inbox inbox, InstantSourc
   public Outcome act(
       Authority authority,
       String act,
-      String comment,
+      String comment, Seen seen,
       SignedRequest signed,
       DelegationCalls.Matter matter)
       throws InterruptedException {
-    String statement = authority.statement(ring, card, act, comment, signed, clock.instant());
+    String statement = authority.statement(ring, card, act, comment, seen, signed, clock.instant());
     return atNode(authority.acting().principal(), desk -> desk.act(card, statement, matter));
   }
 

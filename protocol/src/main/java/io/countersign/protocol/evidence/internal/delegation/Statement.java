@@ -10,8 +10,10 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.form.Remarks;
 import java.time.Instant;
@@ -20,7 +22,7 @@ import java.util.Set;
 /**
  * The decision of a delegate or a role's holder on one request, signed with their own card.
  *
- * @param v version: 1, or 2 with a comment
+ * @param v version: 1, 2 with a comment, or 3 with {@code seen}
  * @param agent the signer
  * @param act {@code approve}, {@code refuse} or {@code withdraw}
  * @param principal the person or role for whom they act
@@ -29,8 +31,9 @@ import java.util.Set;
  * @param digest hash of the document, lower-case hex
  * @param issued epoch seconds
  * @param comment the signer's words on an approval; empty for none
+ * @param seen the label of a {@link Seen}; empty before version 3
  */
-@ReadsUpTo(value = Statement.COMMENTED_VERSION, adds = "comment")
+@ReadsUpTo(value = Statement.SEEN_VERSION, adds = {"comment", "seen"})
 public record Statement(
     int v,
     String agent,
@@ -41,10 +44,12 @@ public record Statement(
     String digest,
     String key,
     long issued,
-    @JsonInclude(JsonInclude.Include.NON_EMPTY) String comment) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String comment,
+@JsonInclude(JsonInclude.Include.NON_EMPTY) String seen) {
   public static final String TYPE = "countersign-delegate-statement+jws";
   public static final int VERSION = 1;
   static final int COMMENTED_VERSION = 2;
+  static final int SEEN_VERSION = 3;
   public static final int MAX_CHARS = 3 * 1024;
 
   public static final String APPROVE = "approve";
@@ -52,9 +57,10 @@ public record Statement(
   private static final Set<String> ACTS = Set.of(APPROVE, Dissent.REFUSE, Dissent.WITHDRAW);
 
   public Statement {
-    Remarks.require("delegation", "comment", comment, v, COMMENTED_VERSION);
+    Remarks.requireStated("delegation", comment, seen, v, SEEN_VERSION);
     form(comment.isEmpty() || act.equals(APPROVE), "only an approval has a comment");
-    Name.require("agent", agent);
+    form(seen.isEmpty() || act.equals(APPROVE), "only an approval states what was seen");
+Name.require("agent", agent);
     form(ACTS.contains(act), "act must be approve, refuse or withdraw");
     Name.require("principal", principal);
     form(
@@ -82,14 +88,22 @@ public record Statement(
         signed.id().hex(),
         signed.request().digest(),
         signed.request().key(),
-        now.getEpochSecond(),
-        "");
+        now.getEpochSecond(), "", "");
   }
 
   /** Returns this statement with a comment, in the earliest version that can hold it. */
   public Statement withComment(String text) {
-    return new Statement(
-        text.isEmpty() ? VERSION : COMMENTED_VERSION,
+    return with(text, seen);
+  }
+
+  /** Returns a copy that states what its signer saw. Only a ring with that feature reads it. */
+  public Statement withSeen(Seen stated) {
+    return with(comment, stated.label());
+  }
+
+  private Statement with(String text, String label) {
+    int unstated = text.isEmpty() ? VERSION : COMMENTED_VERSION;
+    return new Statement(label.isEmpty() ? unstated : SEEN_VERSION,
         agent,
         act,
         principal,
@@ -97,8 +111,7 @@ public record Statement(
         request,
         digest,
         key,
-        issued,
-        text);
+        issued, text, label);
   }
 
   /** Signs with the card of {@link #agent} and returns the compact JWS. */
@@ -122,11 +135,12 @@ public record Statement(
   public static Statement verified(String text, SignedRequest signed, Ring ring, Instant now) {
     Statement read = read(text);
     Checks.signedBy(parse(text), ring, read.agent);
-    Instant issued = Instant.ofEpochSecond(read.issued);
+    form(read.seen.isEmpty() || Feature.SEEN_STATEMENTS.in(ring.formatVersion()), "a statement of version 3 needs a ring record of version 6");
+Instant issued = Instant.ofEpochSecond(read.issued);
     require(
         read.equals(
             of(read.agent, read.act, read.principal, read.certificate, signed, issued)
-                .withComment(read.comment)),
+                .with(read.comment, read.seen)),
         "delegation:statement",
         "the statement of " + read.agent + " is for another request");
     require(

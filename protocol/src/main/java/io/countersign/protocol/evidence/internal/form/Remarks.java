@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence.internal.form;
 
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Seen;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.regex.Pattern;
@@ -68,6 +69,26 @@ public final class Remarks {
           "version %d, but %s a %s it must be %d"
               .formatted(version, text.isEmpty() ? "without" : "with", what, expected));
     }
+    requireText(check, what, text);
+  }
+
+  /**
+   * Checks the comment and the {@link Seen} label of an approval or a delegate's statement. The
+   * latest version always has the label, and the one before it always has a comment.
+   */
+  public static void requireStated(String check, String comment, String seen, int version, int latest) {
+    if (seen.isEmpty() == (version == latest)) {
+      throw new EvidenceException(check, "version %d, but version %d and no other has the field seen".formatted(version, latest));
+    }
+    if (seen.isEmpty()) {
+      require(check, "comment", comment, version, latest - 1);
+    } else {
+      Seen unused = Seen.of(seen);
+      requireText(check, "comment", comment);
+    }
+  }
+
+  private static void requireText(String check, String what, String text) {
     Optional<String> defect = defect(text);
     if (defect.isPresent()) {
       throw new EvidenceException(check, "the " + what + " " + defect.get());

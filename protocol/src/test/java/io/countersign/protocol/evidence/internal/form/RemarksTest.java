@@ -104,8 +104,7 @@ class RemarksTest {
     String name = "n".repeat(32);
     String id = "ab".repeat(32);
     Statement said =
-        new Statement(
-            2,
+        new Statement(3,
             name,
             "approve",
             name,
@@ -114,9 +113,9 @@ class RemarksTest {
             id + id,
             name,
             SigningRequest.LAST_SECOND,
-            letter.repeat(most));
+            letter.repeat(most), "matched");
 
-    assertThat(Statement.read(said.sign("ab".repeat(16), input -> new byte[512]))).isEqualTo(said);
+ assertThat(Statement.read(said.sign("ab".repeat(16), input -> new byte[512]))).isEqualTo(said);
     assertThatThrownBy(() -> said.withComment(letter.repeat(most + 1)))
         .hasMessageContaining("shorten");
   }
