@@ -108,7 +108,8 @@ final class AgentCore {
         return awaitBuild(memory, asked, unbuilt.get());
       }
       Effect.SignWithCard sign =
-          new Effect.SignWithCard(ask.request(), approval, after, build.comment(), check.stated(build.seen()));
+          new Effect.SignWithCard(
+              ask.request(), approval, after, build.comment(), check.stated(build.seen()));
       return applyDecision(memory, asked, sign, counted, decision);
     } catch (EvidenceException failed) {
       return declined(memory, asked, Refusals.of(ask, failed));

@@ -21,7 +21,12 @@ sealed interface Effect {
    * @param comment signed with it, unless empty
    * @param seen absent in a ring whose approvals do not state it
    */
-  record SignWithCard(Octets request, Approval approval, Optional<String> after, String comment, Optional<Seen> seen)
+  record SignWithCard(
+      Octets request,
+      Approval approval,
+      Optional<String> after,
+      String comment,
+      Optional<Seen> seen)
       implements Effect {
     /** Asks for an approval without a comment. */
     public SignWithCard(Octets request, Approval approval, Optional<String> after) {

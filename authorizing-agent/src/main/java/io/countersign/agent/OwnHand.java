@@ -122,7 +122,9 @@ public final class OwnHand {
    */
   public SignedApproval approve(Octets id, String signedRequest, @Nullable Octets content) {
     Entitlement first = entitlements(id, signedRequest, content).get(0);
-    return first.check().sign(first.check().approvalOf(first.verified()), "", via, "", Seen.NOTHING, card());
+    return first
+        .check()
+        .sign(first.check().approvalOf(first.verified()), "", via, "", Seen.NOTHING, card());
   }
 
   /**
@@ -179,7 +181,14 @@ public final class OwnHand {
    *
    * @param seen how the caller checked the content; signed from record version 6 on
    */
-  public List<SignedApproval> approveAll(Octets id, String signedRequest, @Nullable Octets content, Map<String, List<String>> chains, Duration validFor, String comment, Seen seen) {
+  public List<SignedApproval> approveAll(
+      Octets id,
+      String signedRequest,
+      @Nullable Octets content,
+      Map<String, List<String>> chains,
+      Duration validFor,
+      String comment,
+      Seen seen) {
     List<SignedApproval> approvals = new ArrayList<>();
     for (Step step : steps(id, signedRequest, content, chains)) {
       RequestCheck check = step.at().check();
@@ -188,7 +197,9 @@ public final class OwnHand {
               check.approvalOf(step.at().verified(), validFor),
               step.after(),
               via,
-              comment, seen, card()));
+              comment,
+              seen,
+              card()));
     }
     return approvals;
   }

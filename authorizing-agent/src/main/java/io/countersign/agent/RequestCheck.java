@@ -232,7 +232,8 @@ final class RequestCheck {
   }
 
   /** Signs an approval with the proof that others gave it, and a comment unless that is empty. */
-  SignedApproval sign(Approval approval, String after, Via via, String comment, Seen seen, ApproverCard card) {
+  SignedApproval sign(
+      Approval approval, String after, Via via, String comment, Seen seen, ApproverCard card) {
     if (!isVersion2()) {
       check(
           comment.isEmpty(),
@@ -240,10 +241,14 @@ final class RequestCheck {
           "a comment needs records of version 3, which the ring's first enrolled person brings: leave the comment out");
       return SignedApproval.sign(approval, card.serial(), card::sign);
     }
-    ApprovalV2 payload = ApprovalV2.of(approval, ring.policy().kind(agent.name()), after, via)
-        .withComment(comment);
-// A node that signs for delegates has seen nothing itself: their statements speak.
-return stated(seen).filter(any -> via.statements().isEmpty()).map(payload::withSeen).orElse(payload).sign(card.serial(), CardSigners.of(card, ring));
+    ApprovalV2 payload =
+        ApprovalV2.of(approval, ring.policy().kind(agent.name()), after, via).withComment(comment);
+    // A node that signs for delegates has seen nothing itself: their statements speak.
+    return stated(seen)
+        .filter(any -> via.statements().isEmpty())
+        .map(payload::withSeen)
+        .orElse(payload)
+        .sign(card.serial(), CardSigners.of(card, ring));
   }
 
   /**

@@ -66,7 +66,9 @@ final class SigningPool implements AutoCloseable {
                 .map(
                     after ->
                         ApprovalV2.of(sign.approval(), AgentKind.MACHINE, after, Via.NONE)
-                            .withComment(sign.comment())).map(payload -> sign.seen().map(payload::withSeen).orElse(payload)).map(payload -> payload.sign(agent.serial(), signer))
+                            .withComment(sign.comment()))
+                .map(payload -> sign.seen().map(payload::withSeen).orElse(payload))
+                .map(payload -> payload.sign(agent.serial(), signer))
                 .orElseGet(() -> SignedApproval.sign(sign.approval(), agent.serial(), signer))
                 .jws()
                 .text());

@@ -22,6 +22,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -82,6 +83,7 @@ class DelegationServiceTest {
   private DelegationHistory history = new DelegationHistory();
   private long validFor = 3600;
   private String comment = "";
+  private Optional<Seen> seen = Optional.empty();
   private final Path folder;
   private Instant now = Asking.NOW;
   private String unloggable = "";
@@ -150,6 +152,28 @@ class DelegationServiceTest {
 
     assertThat(verified(act("cy", APPROVE, certificate, REQUEST)).comments())
         .isEqualTo(Map.of("ben", "read it", "cy", "built it"));
+  }
+
+  @Test
+  void delegatesHaveTogetherSeenWhatTheLeastOfThemSaw() throws InterruptedException {
+    String certificate = delegate(2, 0);
+    seen = Optional.of(Seen.SHOWN);
+    refused("ben", APPROVE, certificate, REQUEST, "version 6");
+    records.add(people.upgrade(ring, 6));
+    assertThat(act("ben", APPROVE, certificate, REQUEST).missing()).isOne();
+    seen = Optional.of(Seen.MATCHED);
+
+    assertThat(verified(act("cy", APPROVE, certificate, REQUEST)).seen()).contains(Seen.SHOWN);
+  }
+
+  @Test
+  void aDelegateWhoStatesNothingLeavesTheApprovalWithoutAStatement() throws InterruptedException {
+    String certificate = delegate(2, 0);
+    records.add(people.upgrade(ring, 6));
+    assertThat(act("ben", APPROVE, certificate, REQUEST).missing()).isOne();
+    seen = Optional.of(Seen.MATCHED);
+
+    assertThat(verified(act("cy", APPROVE, certificate, REQUEST)).seen()).isEmpty();
   }
 
   @Test
@@ -727,6 +751,7 @@ class DelegationServiceTest {
     Statement said =
         Statement.of(person, act, id.isEmpty() ? "desk" : "ada", id, request, now)
             .withComment(comment);
+    said = seen.map(said::withSeen).orElse(said);
     Matter matter =
         new Matter(
             request.jws().text(), Octets.of(Asking.DOCUMENT), chains, Map.of(), validFor, "why");

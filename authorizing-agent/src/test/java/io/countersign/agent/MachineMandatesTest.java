@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
@@ -73,6 +74,14 @@ class MachineMandatesTest {
   void withoutRulesOrPeopleItApprovesBoth() {
     approves(MAKE.batch("a", "b"));
     approves(MAKE.grant(3));
+  }
+
+  @Test
+  void itStatesThatItSawNothingOnceTheRingReadsSuchStatements() {
+    assertThat(approves(MAKE.batch("a")).seen()).isEmpty();
+    new TestPeople(RING).upgrade(ring, 6);
+
+    assertThat(approves(MAKE.batch("b")).seen()).contains(Seen.NOTHING);
   }
 
   @Test
@@ -162,7 +171,7 @@ class MachineMandatesTest {
 
   @Test
   void aRebuilderWaitsForEveryFileUnderAllItsRulesAndApprovesNoGrant() {
-    new TestPeople(RING).upgrade(ring);
+    new TestPeople(RING).upgrade(ring, 6);
     rules(
         rule("*.txt", 2),
         rule("*", 0, "grant"),
@@ -178,7 +187,9 @@ class MachineMandatesTest {
     assertThat(memory.counted().uses()).isEmpty();
 
     builds = question -> new Builds.Finding(Builds.State.MATCHES, "");
-    assertThat(approves(batch).comment()).isEqualTo("matches the build at agents-1");
+    Effect.SignWithCard sign = approves(batch);
+    assertThat(sign.comment()).isEqualTo("matches the build at agents-1");
+    assertThat(sign.seen()).contains(Seen.MATCHED);
     declines(MAKE.grant(1), true, "and so no grant");
     declines(MAKE.batch(TestKeySignatures.NAME + ".rpm"), true, "OpenPGP key, which no build");
   }

@@ -20,6 +20,11 @@ public enum Seen {
     return name().toLowerCase(Locale.ROOT);
   }
 
+  /** Returns the weaker of two statements. */
+  public Seen weaker(Seen other) {
+    return compareTo(other) <= 0 ? this : other;
+  }
+
   /**
    * Returns the value with this {@link #label}.
    *

@@ -11,7 +11,6 @@ import io.countersign.protocol.evidence.internal.quorum.ApprovalV2;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -166,15 +165,17 @@ public record SignedApproval(Jws jws, Approval approval) {
   }
 
   /**
-   * Returns what the approver states to have seen, or the least that any of those who acted for them
-   * saw. It is empty if one of them made no statement, as in rings before record version 6.
+   * Returns what the approver states to have seen, or the least that any of those who acted for
+   * them saw. It is empty if one of them made no statement, as in rings before record version 6.
    */
   public Optional<Seen> seen() {
     List<String> labels =
         via().statements().isEmpty()
             ? List.of(extension().map(ApprovalV2::seen).orElse(""))
             : via().statements().stream().map(text -> Statement.read(text).seen()).toList();
-    return labels.contains("") ? Optional.empty() : labels.stream().map(Seen::of).min(Comparator.naturalOrder());
+    return labels.contains("")
+        ? Optional.empty()
+        : labels.stream().map(Seen::of).reduce(Seen::weaker);
   }
 
   /** Returns when the approval or its delegation ends, in epoch seconds. */
@@ -244,9 +245,11 @@ public record SignedApproval(Jws jws, Approval approval) {
           "of " + agent.name() + " is of version 2, which needs a ring record of version 3");
     }
     if (!Feature.SEEN_STATEMENTS.in(ring.formatVersion()) && read.seen().isPresent()) {
- throw new EvidenceException("approval:version", "of " + agent.name() + " states what was seen, which needs a ring record of version 6");
-}
-String kind = ring.policy().kind(agent.name()).label();
+      throw new EvidenceException(
+          "approval:version",
+          "of " + agent.name() + " states what was seen, which needs a ring record of version 6");
+    }
+    String kind = ring.policy().kind(agent.name()).label();
     if (read.extension().filter(stated -> !stated.kind().equals(kind)).isPresent()) {
       throw new EvidenceException(
           "approval:kind", agent.name() + " is a " + kind + ", and the approval says otherwise");

@@ -3,12 +3,14 @@ package io.countersign.protocol.offline;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
 import io.countersign.protocol.offline.EvidenceReport.OnBehalf;
 import java.time.Instant;
@@ -104,12 +106,15 @@ final class ApprovalCheck {
         ring.policy().kind(name) == AgentKind.MACHINE
             && comment.startsWith(Rebuilders.COMMENT)
             && !comment.equals(Rebuilders.COMMENT + ring.agent(name).orElseThrow().node());
+    boolean granted =
+        mandate.filter(one -> RequestKind.of(one.request()) == RequestKind.GRANT).isPresent();
     return new Approver(
         name,
         ring.policy().kind(name),
         signed.approval().device(),
         signed.acting().map(ApprovalCheck::onBehalf),
-        posing ? Map.of() : signed.comments());
+        posing ? Map.of() : signed.comments(),
+        signed.seen().map(seen -> granted ? Seen.NOTHING : seen));
   }
 
   private static OnBehalf onBehalf(Acting acting) {

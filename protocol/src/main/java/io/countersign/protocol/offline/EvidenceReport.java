@@ -2,6 +2,7 @@ package io.countersign.protocol.offline;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.Seen;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,15 +54,28 @@ public record EvidenceReport(
    *     of the class
    * @param via present if others approved in this name
    * @param comments the signed comments by author: the approver, or those who acted for them
+   * @param seen their statement about the signed document, which under a grant is {@link
+   *     Seen#NOTHING}; absent if they made none
    */
   public record Approver(
       String name,
       AgentKind kind,
       String device,
       Optional<OnBehalf> via,
-      Map<String, String> comments) {
+      Map<String, String> comments,
+      Optional<Seen> seen) {
     public Approver {
       comments = Collections.unmodifiableMap(new TreeMap<>(comments));
+    }
+
+    /** Creates an approver who did not state what they saw. */
+    public Approver(
+        String name,
+        AgentKind kind,
+        String device,
+        Optional<OnBehalf> via,
+        Map<String, String> comments) {
+      this(name, kind, device, via, comments, Optional.empty());
     }
 
     /** Creates an approver without a comment. */

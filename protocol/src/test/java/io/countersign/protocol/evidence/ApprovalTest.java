@@ -91,35 +91,46 @@ class ApprovalTest {
   }
 
   private static String stating(Seen seen, String comment) {
- ApprovalV2 plain = ApprovalV2.of(read(GOOD), AgentKind.PERSON, "", Via.NONE);
- return new String(Json.write(plain.withSeen(seen).withComment(comment)), StandardCharsets.UTF_8);
-}
+    ApprovalV2 plain = ApprovalV2.of(read(GOOD), AgentKind.PERSON, "", Via.NONE);
+    return new String(
+        Json.write(plain.withSeen(seen).withComment(comment)), StandardCharsets.UTF_8);
+  }
 
-@Test
-void version4StatesWhatWasSeenWithOrWithoutAComment() {
- for (Seen seen : Seen.values()) { for (String comment : List.of("", "fine")) {
-  String json = stating(seen, comment);
-  ApprovalV2 again = ApprovalV2.of(json.getBytes(StandardCharsets.UTF_8)).orElseThrow();
-  SignedApproval signed = again.sign("ab".repeat(16), input -> new byte[256]);
+  @Test
+  void version4StatesWhatWasSeenWithOrWithoutAComment() {
+    for (Seen seen : Seen.values()) {
+      for (String comment : List.of("", "fine")) {
+        String json = stating(seen, comment);
+        ApprovalV2 again = ApprovalV2.of(json.getBytes(StandardCharsets.UTF_8)).orElseThrow();
+        SignedApproval signed = again.sign("ab".repeat(16), input -> new byte[256]);
 
-  assertThat(json).startsWith("{\"v\":4,").endsWith(",\"seen\":\"" + seen.label() + "\"}");
-  assertThat(signed.seen()).contains(seen);
-  assertThat(signed.comment()).isEqualTo(comment);
- }}
-}
+        assertThat(json).startsWith("{\"v\":4,").endsWith(",\"seen\":\"" + seen.label() + "\"}");
+        assertThat(signed.seen()).contains(seen);
+        assertThat(signed.comment()).isEqualTo(comment);
+      }
+    }
+  }
 
-static Stream<String> misstated() {
- String good = stating(Seen.MATCHED, "fine");
- return Stream.of(good.replace("\"v\":4", "\"v\":3"), good.replace("\"v\":4", "\"v\":5"), good.replace(",\"seen\":\"matched\"", ""), good.replace("matched", ""), good.replace("matched", "Matched"), good.replace("fine", "two  spaces"), stating(Seen.MATCHED, "").replace("[]", "[\"a.b.c\"]"));
-}
+  static Stream<String> misstated() {
+    String good = stating(Seen.MATCHED, "fine");
+    return Stream.of(
+        good.replace("\"v\":4", "\"v\":3"),
+        good.replace("\"v\":4", "\"v\":5"),
+        good.replace(",\"seen\":\"matched\"", ""),
+        good.replace("matched", ""),
+        good.replace("matched", "Matched"),
+        good.replace("fine", "two  spaces"),
+        stating(Seen.MATCHED, "").replace("[]", "[\"a.b.c\"]"));
+  }
 
-@ParameterizedTest
-@MethodSource("misstated")
-void refusesAStatementThatDoesNotFitItsVersionOrSigner(String json) {
- assertThatThrownBy(() -> ApprovalV2.of(json.getBytes(StandardCharsets.UTF_8))).isInstanceOf(EvidenceException.class);
-}
+  @ParameterizedTest
+  @MethodSource("misstated")
+  void refusesAStatementThatDoesNotFitItsVersionOrSigner(String json) {
+    assertThatThrownBy(() -> ApprovalV2.of(json.getBytes(StandardCharsets.UTF_8)))
+        .isInstanceOf(EvidenceException.class);
+  }
 
-private static String with(String from, String to) {
+  private static String with(String from, String to) {
     return GOOD.replaceFirst(Pattern.quote(from), Matcher.quoteReplacement(to));
   }
 

@@ -13,11 +13,14 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.change.LocalChange;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.evidence.internal.quorum.ApprovalV2;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
 import io.countersign.protocol.testing.RecordRequests;
 import io.countersign.protocol.testing.TestDelegation;
@@ -120,6 +123,23 @@ class PeopleEvidenceTest {
     assertThat(approvers(evidence(this::unchained)))
         .containsExactly(person("ada", "device-1"), person("bo", "device-1"));
     assertThat(approvers(BY_MACHINES)).extracting(Approver::kind).containsOnly(AgentKind.MACHINE);
+  }
+
+  @Test
+  void reportsWhatEachApproverSawFromRecordVersion6() {
+    Function<String, List<SignedApproval>> mixed =
+        device ->
+            List.of(
+                ApprovalV2.of(approve("ada", device, "").approval(), AgentKind.PERSON, "", Via.NONE)
+                    .withSeen(Seen.MATCHED)
+                    .sign(ring.agent("ada").orElseThrow().serial(), people.signer("ada")),
+                approve("bo", device, ""));
+    assertThatThrownBy(() -> approvers(evidence(mixed))).hasMessageContaining("version 6");
+    records.add(people.upgrade(ring, 6));
+
+    assertThat(approvers(evidence(mixed)))
+        .extracting(Approver::seen)
+        .containsExactly(Optional.of(Seen.MATCHED), Optional.empty());
   }
 
   @Test

@@ -112,11 +112,18 @@ public record Authority(Acting acting, String certificate) {
 
   /** Signs the statement that asks the node to act. */
   public String statement(
-      Ring ring, ApproverCard card, String act, String comment, Seen seen, SignedRequest signed, Instant now) {
+      Ring ring,
+      ApproverCard card,
+      String act,
+      String comment,
+      Seen seen,
+      SignedRequest signed,
+      Instant now) {
     String id = acting.certificate().map(DelegationCertificate::id).orElse("");
-    Statement said = Statement.of(card.name(), act, acting.principal(), id, signed, now)
-        .withComment(comment);
-boolean states = act.equals(Statement.APPROVE) && Feature.SEEN_STATEMENTS.in(ring.formatVersion());
-return (states ? said.withSeen(seen) : said).sign(card.serial(), CardSigners.of(card, ring));
+    Statement said =
+        Statement.of(card.name(), act, acting.principal(), id, signed, now).withComment(comment);
+    boolean states =
+        act.equals(Statement.APPROVE) && Feature.SEEN_STATEMENTS.in(ring.formatVersion());
+    return (states ? said.withSeen(seen) : said).sign(card.serial(), CardSigners.of(card, ring));
   }
 }

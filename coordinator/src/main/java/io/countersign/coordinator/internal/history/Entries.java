@@ -5,6 +5,7 @@ import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.history.HistoryEntry.Decision;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -58,7 +59,9 @@ final class Entries {
         request.note().isEmpty() ? mandate.map(m -> m.request().note()).orElse("") : request.note(),
         job.isEmpty() ? mandate.map(JobFacts::facts).orElse(job) : job,
         mandate.map(one -> one.id().hex()).orElse(""),
-        approvals(events),
+        approvals(
+            events,
+            mandate.filter(m -> RequestKind.of(m.request()) == RequestKind.GRANT).isPresent()),
         refusals(events),
         last instanceof RequestEvent.Failed failed ? failed.reason() : "",
         null,
@@ -109,7 +112,7 @@ final class Entries {
     return ending instanceof RequestEvent.Expired ? RequestView.EXPIRED : RequestView.REFUSED;
   }
 
-  private static List<Decision> approvals(List<RequestEvent> events) {
+  private static List<Decision> approvals(List<RequestEvent> events, boolean granted) {
     Map<String, Map<String, SignedApproval>> byDevice = new TreeMap<>();
     for (RequestEvent event : events) {
       if (event instanceof RequestEvent.ApprovalsGathered gathered) {
@@ -127,7 +130,9 @@ final class Entries {
       given.forEach(
           (name, one) -> {
             String comments = String.join("; ", new TreeMap<>(one.comments()).values());
-            Decision decision = new Decision(name, names(one.acting()), comments);
+            String seen =
+                one.seen().map(said -> (granted ? Seen.NOTHING : said).label()).orElse(null);
+            Decision decision = new Decision(name, names(one.acting()), comments, seen);
             distinct.putIfAbsent(decision.who(), decision);
           });
     }

@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.history;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.coordinator.RequestView;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.internal.form.MayLack;
 import io.countersign.protocol.internal.subject.NamedFile;
 import java.util.List;
@@ -49,8 +50,19 @@ public record HistoryEntry(
    *
    * @param by the delegates, or the role's holder, who decided in that name
    * @param text an approval's comment or a refusal's reason, or empty
+   * @param seen an approval's {@link Seen#label}, which under a grant is {@code nothing}; null if
+   *     not stated
    */
-  public record Decision(String name, List<String> by, String text) {
+  @MayLack("seen")
+  public record Decision(
+      String name,
+      List<String> by,
+      String text,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String seen) {
+    public Decision(String name, List<String> by, String text) {
+      this(name, by, text, null);
+    }
+
     /** Returns {@code ada}, or {@code ben for ada}. */
     public String who() {
       return by.isEmpty() ? name : String.join(" and ", by) + " for " + name;

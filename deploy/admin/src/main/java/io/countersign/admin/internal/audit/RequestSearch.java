@@ -9,12 +9,15 @@ import io.countersign.coordinator.internal.history.HistoryPage;
 import io.countersign.coordinator.internal.history.HistoryQuery;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.deploy.review.internal.SeenText;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.internal.subject.NamedFile;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -96,6 +99,13 @@ public record RequestSearch(HistoryQuery query, long most, String after, Listene
         lines,
         "approved",
         entry.approvals().stream().map(Decision::who).collect(Collectors.joining(", ")));
+    Map<String, Seen> seen = new TreeMap<>();
+    for (Decision one : entry.approvals()) {
+      if (one.seen() != null) {
+        seen.put(one.who(), Seen.of(one.seen()));
+      }
+    }
+    SeenText.lines(seen).forEach(line -> add(lines, "seen", line));
     entry.refusals().forEach(no -> add(lines, "refused", no.who() + ": " + no.text()));
     add(lines, "reason", entry.reason());
     return lines.stream().map(line -> SafeText.line(line, LONGEST_LINE)).toList();

@@ -55,7 +55,13 @@ public final class Dissents {
         Matter matter = new Matter(request, Octets.EMPTY, Map.of(), Map.of(), 0, reason);
         return person
             .delegating()
-            .act(person.atNode().get(), act, /* comment= */ "", Seen.NOTHING, asked.signed(), matter);
+            .act(
+                person.atNode().get(),
+                act,
+                /* comment= */ "",
+                Seen.NOTHING,
+                asked.signed(),
+                matter);
       }
       SignedDissent own = person.hand().dissent(asked.signed().id(), request, act, reason);
       return Outcome.done(List.of(), List.of(own.jws().text()), List.of());

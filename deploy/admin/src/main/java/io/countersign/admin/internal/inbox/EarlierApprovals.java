@@ -3,6 +3,7 @@ package io.countersign.admin.internal.inbox;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import java.time.Instant;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Those of a request's approvals that the coordinator showed and this machine verified. */
@@ -44,6 +46,24 @@ record EarlierApprovals(Ring ring, List<SignedApproval> verified) {
     Map<String, String> comments = new LinkedHashMap<>();
     verified.forEach(approval -> comments.putAll(approval.comments()));
     return comments;
+  }
+
+  /** Returns what the approvers state to have seen, under a name such as {@code ben for ada}. */
+  Map<String, Seen> seen() {
+    Map<String, Seen> byName = new TreeMap<>();
+    for (SignedApproval one : verified) {
+      String others = one.acting().map(by -> String.join(" and ", by.names()) + " for ").orElse("");
+      one.seen()
+          .ifPresent(seen -> byName.merge(others + one.approval().agent(), seen, Seen::weaker));
+    }
+    return byName;
+  }
+
+  /** Returns true if an approval in this name states less than was seen now. */
+  boolean understate(String approver, Seen now) {
+    return verified.stream()
+        .filter(one -> one.approval().agent().equals(approver))
+        .anyMatch(one -> one.seen().orElse(Seen.NOTHING).compareTo(now) < 0);
   }
 
   /** Returns true if a person counts under another name at every device of an approver. */

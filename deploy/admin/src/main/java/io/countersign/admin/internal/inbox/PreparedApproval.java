@@ -169,7 +169,13 @@ public final class PreparedApproval {
         Matter matter = new Matter(text, content, asked.chains(), offers, validFor.toSeconds(), "");
         return person
             .delegating()
-            .act(person.atNode().get(), Statement.APPROVE, comment, Seen.NOTHING, asked.signed(), matter);
+            .act(
+                person.atNode().get(),
+                Statement.APPROVE,
+                comment,
+                Seen.NOTHING,
+                asked.signed(),
+                matter);
       }
       List<String> signed = new ArrayList<>();
       List<String> notes = new ArrayList<>();

@@ -2,8 +2,11 @@ package io.countersign.admin.internal.sign;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
@@ -16,6 +19,7 @@ import io.countersign.protocol.offline.EvidenceReport.Approver;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The demands of a verifier on verified evidence, each given as {@code NAME=VALUE}. */
 public final class Demands {
@@ -27,6 +31,8 @@ public final class Demands {
           "approver",
           "in-person",
           "approvers",
+          "compared",
+          "format",
           "rebuilder",
           "rebuilders",
           "refusals");
@@ -59,10 +65,11 @@ public final class Demands {
     // An unset shell variable must not turn a demand into none.
     require(!value.isEmpty() && !value.equals("*"), typed, "it has no value");
     require(
-        !List.of("approvers", "rebuilders").contains(name) || value.matches("[1-9][0-9]{0,3}"),
+        !List.of("approvers", "compared", "rebuilders").contains(name)
+            || value.matches("[1-9][0-9]{0,3}"),
         typed,
         "give the least number of %s, such as 2"
-            .formatted(name.equals("approvers") ? "people" : "sites"));
+            .formatted(name.equals("rebuilders") ? "sites" : "people"));
     require(
         !name.equals("refusals") || value.equals("0"), typed, "only refusals=0 can be demanded");
     return new Demand(name, value);
@@ -79,20 +86,24 @@ public final class Demands {
     return all.isEmpty();
   }
 
-  /** Says of each demand that is not met what the evidence shows instead. */
-  List<String> unmet(EvidenceReport report, EvidenceFile verified) {
+  /**
+   * Says of each demand that is not met what the evidence shows instead.
+   *
+   * @param bare true if the signature was verified over the file as it is
+   */
+  List<String> unmet(EvidenceReport report, EvidenceFile verified, boolean bare) {
     if (all.isEmpty()) {
       return List.of();
     }
     String approved = verified.use().map(Use::parent).orElse(verified.signedRequest());
-    return unmet(report, JobFacts.claims(JobFacts.unverified(approved)));
+    return unmet(report, JobFacts.claims(JobFacts.unverified(approved)), bare);
   }
 
-  List<String> unmet(EvidenceReport report, Optional<TokenClaims> job) {
+  List<String> unmet(EvidenceReport report, Optional<TokenClaims> job, boolean bare) {
     return all.stream()
         .flatMap(
             one ->
-                whyNot(one, report, job)
+                whyNot(one, report, job, bare)
                     .map(
                         why ->
                             "%s=%s is demanded, but %s"
@@ -103,12 +114,13 @@ public final class Demands {
   }
 
   private static Optional<String> whyNot(
-      Demand demand, EvidenceReport report, Optional<TokenClaims> job) {
+      Demand demand, EvidenceReport report, Optional<TokenClaims> job, boolean bare) {
     SigningRequest request = report.findings().request();
     return switch (demand.name()) {
       case "key" -> other(demand, List.of(request.key()));
+      case "format" -> otherFormat(demand, request.subject(), bare);
       case "requester" -> other(demand, List.of(request.requester()));
-      case "approver", "in-person", "approvers", "rebuilder", "rebuilders" ->
+      case "approver", "in-person", "approvers", "compared", "rebuilder", "rebuilders" ->
           whyNotApproved(demand, report);
       case "refusals" ->
           report.refusals().isEmpty()
@@ -123,6 +135,19 @@ public final class Demands {
                       ? job.get().values(demand.name().substring(CLAIM.length()))
                       : Stream.ofNullable(report.job().get(demand.name())).toList());
     };
+  }
+
+  /** Goes by the subject that the approvers saw. A raw request often has none. */
+  private static Optional<String> otherFormat(
+      Demand demand, @Nullable FileSubject subject, boolean bare) {
+    if (bare) {
+      return subject == null || subject.format().equals(RawSubject.FORMAT)
+          ? other(demand, List.of(RawSubject.FORMAT))
+          : Optional.of("the signature is raw, and its request names another format");
+    }
+    return subject == null
+        ? Optional.of("its request names no format, as none does before record version 5")
+        : other(demand, List.of(subject.format()));
   }
 
   private static Optional<String> other(Demand demand, List<String> values) {
@@ -157,7 +182,8 @@ public final class Demands {
       case "rebuilder" ->
           absent(demand, "rebuilt for", rebuilders(approvers).map(Approver::device));
       case "rebuilders" -> tooFewBuilds(demand, approvers);
-      default -> tooFewPeople(demand, approvers);
+      case "compared" -> tooFewCompared(demand, approvers);
+      default -> tooFewPeople(demand, approvers, "approved");
     };
   }
 
@@ -190,7 +216,19 @@ public final class Demands {
         : Optional.of("it shows the builds of " + count + (count == 1 ? " site" : " sites"));
   }
 
-  private static Optional<String> tooFewPeople(Demand demand, List<Approver> approvers) {
+  private static Optional<String> tooFewCompared(Demand demand, List<Approver> approvers) {
+    if (approvers.stream().allMatch(one -> one.seen().isEmpty())) {
+      return Optional.of(
+          "its approvals do not say who compared, which they do from record version 6 on");
+    }
+    return tooFewPeople(
+        demand,
+        approvers.stream().filter(one -> one.seen().equals(Optional.of(Seen.MATCHED))).toList(),
+        "compared it with their own copy");
+  }
+
+  private static Optional<String> tooFewPeople(
+      Demand demand, List<Approver> approvers, String did) {
     // One person may have acted in two names at two devices, or two for one name.
     List<Approver> people =
         approvers.stream().filter(one -> one.kind() != AgentKind.MACHINE).toList();
@@ -200,7 +238,7 @@ public final class Demands {
             people.stream().flatMap(Demands::actors).distinct().count());
     return count >= Integer.parseInt(demand.value())
         ? Optional.empty()
-        : Optional.of(count + (count == 1 ? " person" : " people") + " approved");
+        : Optional.of(count + (count == 1 ? " person" : " people") + " " + did);
   }
 
   private static Stream<String> actors(Approver approver) {

@@ -234,7 +234,7 @@ public final class Verification {
         TrustAnchor pin = ring.pin();
         EvidenceFile given = EvidenceFiles.read(evidence);
         FormatEvidence found = FormatEvidence.check(verifier, document, given, pin, parameters);
-        return judged(found.sentence(), given, found.report(), found.subject());
+        return judged(found.sentence(), given, found.report(), found.subject(), /* bare= */ false);
       }
       if (Keyring.verifies(verifier.format()) && hasKeyring()) {
         return withKeyring(verifier, document);
@@ -270,14 +270,19 @@ public final class Verification {
           Optional.ofNullable(request.subject())
               .filter(stated -> stated.format().equals(RawSubject.FORMAT))
               .map(stated -> SubjectCheck.ofRaw(request, stated, digests));
-      return judged("good " + request.alg() + " signature", given, found, subject);
+      return judged(
+          "good " + request.alg() + " signature", given, found, subject, /* bare= */ true);
     } catch (AdminException refused) {
       return failed(refused);
     }
   }
 
   private Result judged(
-      String sentence, EvidenceFile given, EvidenceReport report, Optional<SubjectCheck> subject) {
+      String sentence,
+      EvidenceFile given,
+      EvidenceReport report,
+      Optional<SubjectCheck> subject,
+      boolean bare) {
     SubjectCheck.Verdict claim =
         subject.map(SubjectCheck::verdict).orElse(SubjectCheck.Verdict.UNKNOWN);
     if (claim == SubjectCheck.Verdict.FALSE_CLAIM) {
@@ -287,7 +292,7 @@ public final class Verification {
       return new Result(
           lie, Optional.of(report), Optional.of(new VerificationException(Kind.ALTERED, lie)));
     }
-    List<String> unmet = demands.unmet(report, given);
+    List<String> unmet = demands.unmet(report, given, bare);
     if (unmet.isEmpty()) {
       return new Result(
           sentence, Optional.of(report), Optional.empty(), claim == SubjectCheck.Verdict.CONFIRMED);

@@ -3,7 +3,10 @@ package io.countersign.admin.internal.sign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.oidc.IdToken;
 import io.countersign.protocol.evidence.internal.oidc.TokenClaims;
 import io.countersign.protocol.offline.EvidenceReport;
@@ -18,7 +21,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests whom the demands for approvers count, and what they take from a job's token. */
 class DemandsTest {
@@ -36,6 +42,11 @@ class DemandsTest {
 
   private static List<String> unmet(
       String demand, Optional<Cover> cover, Optional<TokenClaims> job, Approver... approvers) {
+    return new Demands(List.of(demand)).unmet(report(asked -> asked, cover, approvers), job, true);
+  }
+
+  private static EvidenceReport report(
+      UnaryOperator<SigningRequest> change, Optional<Cover> cover, Approver... approvers) {
     SignedRequest request =
         RING.request(
             new byte[1], SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, "parallel", Instant.now());
@@ -45,17 +56,14 @@ class DemandsTest {
             Octets.EMPTY,
             0,
             request.id(),
-            request.request(),
+            change.apply(request.request()),
             "parallel",
             List.of(),
             "hub",
             Instant.EPOCH,
             null);
-    return new Demands(List.of(demand))
-        .unmet(
-            new EvidenceReport(
-                findings, Map.of("amber", List.of(approvers)), cover, Map.of("tag", "v2.4")),
-            job);
+    return new EvidenceReport(
+        findings, Map.of("amber", List.of(approvers)), cover, Map.of("tag", "v2.4"));
   }
 
   private static boolean isMet(String demand, Approver... approvers) {
@@ -122,5 +130,63 @@ class DemandsTest {
     assertThat(isMet("rebuilder=fra", fra)).isTrue();
     assertThat(isMet("rebuilder=ams", fra, new Approver("bot", AgentKind.MACHINE, "ams")))
         .isFalse();
+  }
+
+  private static Approver stating(Seen seen, Approver one) {
+    return new Approver(
+        one.name(), one.kind(), one.device(), one.via(), Map.of(), Optional.of(seen));
+  }
+
+  @Test
+  void onlyDistinctPeopleWhoseCopyMatchedHaveCompared() {
+    Approver ada = stating(Seen.MATCHED, person("ada"));
+
+    assertThat(isMet("compared=2", ada, stating(Seen.MATCHED, person("bo")))).isTrue();
+    for (Approver other :
+        List.of(
+            ada,
+            person("bo"),
+            stating(Seen.SHOWN, person("bo")),
+            stating(Seen.NOTHING, person("bo")),
+            stating(Seen.MATCHED, person("bo", "ada")),
+            stating(Seen.MATCHED, built(AgentKind.MACHINE, "fra", "one")))) {
+      assertThat(unmet("compared=2", Optional.empty(), Optional.empty(), ada, other))
+          .containsExactly("compared=2 is demanded, but 1 person compared it with their own copy");
+    }
+    assertThat(unmet("compared=1", Optional.empty(), Optional.empty(), person("bo")).toString())
+        .contains("record version 6");
+    assertThat(
+            unmet(
+                    "compared=1",
+                    Optional.of(new Cover("grant", "", 1, 1, 0, 0)),
+                    Optional.empty(),
+                    ada)
+                .toString())
+        .contains("under a grant");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "rpm, rpm, false, true",
+    "rpm, openpgp, false, false",
+    "rpm, '', false, false",
+    "rpm, rpm, true, false",
+    "raw, rpm, true, false",
+    "raw, '', true, true",
+    "raw, raw, true, true",
+    "raw, '', false, false"
+  })
+  void aFormatIsThatOfTheSubjectOrRawForABareSignature(
+      String demanded, String stated, boolean bare, boolean met) {
+    EvidenceReport report =
+        report(
+            asked ->
+                stated.isEmpty()
+                    ? asked
+                    : asked.withSubject(new FileSubject("a", 1, "ab".repeat(32), stated, Map.of())),
+            Optional.empty());
+
+    assertThat(new Demands(List.of("format=" + demanded)).unmet(report, Optional.empty(), bare))
+        .hasSize(met ? 0 : 1);
   }
 }

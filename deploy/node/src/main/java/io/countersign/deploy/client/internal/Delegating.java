@@ -98,7 +98,8 @@ public record Delegating(Ring ring, ApproverCard card, Inbox inbox, InstantSourc
   public Outcome act(
       Authority authority,
       String act,
-      String comment, Seen seen,
+      String comment,
+      Seen seen,
       SignedRequest signed,
       DelegationCalls.Matter matter)
       throws InterruptedException {

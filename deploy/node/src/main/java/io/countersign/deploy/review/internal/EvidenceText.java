@@ -1,6 +1,7 @@
 package io.countersign.deploy.review.internal;
 
 import io.countersign.coordinator.internal.survival.AcceptedLoss;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
@@ -11,7 +12,9 @@ import io.countersign.protocol.offline.Findings;
 import io.countersign.protocol.wire.Refusal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
@@ -51,6 +54,7 @@ public final class EvidenceText {
     for (Findings.Device device : found.devices()) {
       lines.add(verb + line(device.name(), report.approversOf(device)));
     }
+    lines.addAll(seen(report));
     lines.addAll(comments(report));
     report
         .refusals()
@@ -72,6 +76,19 @@ public final class EvidenceText {
     return note.isEmpty()
         ? Optional.empty()
         : Optional.of("note from " + from + ": " + Remarks.quoted(note));
+  }
+
+  /** Names each approver once, with the least that they stated at any device. */
+  private static List<String> seen(EvidenceReport report) {
+    Map<String, Seen> byName = new HashMap<>();
+    report.approvers().values().stream()
+        .flatMap(List::stream)
+        .forEach(one -> one.seen().ifPresent(seen -> byName.merge(who(one), seen, Seen::weaker)));
+    return SeenText.lines(byName);
+  }
+
+  private static String who(EvidenceReport.Approver one) {
+    return one.via().map(via -> String.join(" and ", via.by()) + " for ").orElse("") + one.name();
   }
 
   /** Lists each comment once, although its author signed it for every device. */

@@ -1,6 +1,7 @@
 package io.countersign.deploy.review.internal;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Findings;
@@ -55,13 +56,15 @@ public record EvidenceView(
    * @param device the device that the approver served
    * @param via the delegates or the role's holder who approved in this name; absent if none
    * @param comments by author; absent if none
+   * @param seen {@code matched}, {@code shown} or {@code nothing}; absent if not stated
    */
   public record Approval(
       String agent,
       String kind,
       String device,
       @JsonInclude(JsonInclude.Include.NON_NULL) EvidenceReport.@Nullable OnBehalf via,
-      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> comments) {}
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, String> comments,
+      @JsonInclude(JsonInclude.Include.NON_EMPTY) String seen) {}
 
   private static Device device(EvidenceReport report, Findings.Device device) {
     return new Device(
@@ -75,7 +78,8 @@ public record EvidenceView(
                         one.kind().label(),
                         one.device(),
                         one.via().orElse(null),
-                        one.comments()))
+                        one.comments(),
+                        one.seen().map(Seen::label).orElse("")))
             .toList());
   }
 

@@ -33,7 +33,9 @@ import java.util.Set;
  * @param comment the signer's words on an approval; empty for none
  * @param seen the label of a {@link Seen}; empty before version 3
  */
-@ReadsUpTo(value = Statement.SEEN_VERSION, adds = {"comment", "seen"})
+@ReadsUpTo(
+    value = Statement.SEEN_VERSION,
+    adds = {"comment", "seen"})
 public record Statement(
     int v,
     String agent,
@@ -45,7 +47,7 @@ public record Statement(
     String key,
     long issued,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) String comment,
-@JsonInclude(JsonInclude.Include.NON_EMPTY) String seen) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String seen) {
   public static final String TYPE = "countersign-delegate-statement+jws";
   public static final int VERSION = 1;
   static final int COMMENTED_VERSION = 2;
@@ -60,7 +62,7 @@ public record Statement(
     Remarks.requireStated("delegation", comment, seen, v, SEEN_VERSION);
     form(comment.isEmpty() || act.equals(APPROVE), "only an approval has a comment");
     form(seen.isEmpty() || act.equals(APPROVE), "only an approval states what was seen");
-Name.require("agent", agent);
+    Name.require("agent", agent);
     form(ACTS.contains(act), "act must be approve, refuse or withdraw");
     Name.require("principal", principal);
     form(
@@ -88,7 +90,9 @@ Name.require("agent", agent);
         signed.id().hex(),
         signed.request().digest(),
         signed.request().key(),
-        now.getEpochSecond(), "", "");
+        now.getEpochSecond(),
+        "",
+        "");
   }
 
   /** Returns this statement with a comment, in the earliest version that can hold it. */
@@ -103,7 +107,8 @@ Name.require("agent", agent);
 
   private Statement with(String text, String label) {
     int unstated = text.isEmpty() ? VERSION : COMMENTED_VERSION;
-    return new Statement(label.isEmpty() ? unstated : SEEN_VERSION,
+    return new Statement(
+        label.isEmpty() ? unstated : SEEN_VERSION,
         agent,
         act,
         principal,
@@ -111,7 +116,9 @@ Name.require("agent", agent);
         request,
         digest,
         key,
-        issued, text, label);
+        issued,
+        text,
+        label);
   }
 
   /** Signs with the card of {@link #agent} and returns the compact JWS. */
@@ -135,8 +142,10 @@ Name.require("agent", agent);
   public static Statement verified(String text, SignedRequest signed, Ring ring, Instant now) {
     Statement read = read(text);
     Checks.signedBy(parse(text), ring, read.agent);
-    form(read.seen.isEmpty() || Feature.SEEN_STATEMENTS.in(ring.formatVersion()), "a statement of version 3 needs a ring record of version 6");
-Instant issued = Instant.ofEpochSecond(read.issued);
+    form(
+        read.seen.isEmpty() || Feature.SEEN_STATEMENTS.in(ring.formatVersion()),
+        "a statement of version 3 needs a ring record of version 6");
+    Instant issued = Instant.ofEpochSecond(read.issued);
     require(
         read.equals(
             of(read.agent, read.act, read.principal, read.certificate, signed, issued)

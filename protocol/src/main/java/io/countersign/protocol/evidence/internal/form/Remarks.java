@@ -76,9 +76,12 @@ public final class Remarks {
    * Checks the comment and the {@link Seen} label of an approval or a delegate's statement. The
    * latest version always has the label, and the one before it always has a comment.
    */
-  public static void requireStated(String check, String comment, String seen, int version, int latest) {
+  public static void requireStated(
+      String check, String comment, String seen, int version, int latest) {
     if (seen.isEmpty() == (version == latest)) {
-      throw new EvidenceException(check, "version %d, but version %d and no other has the field seen".formatted(version, latest));
+      throw new EvidenceException(
+          check,
+          "version %d, but version %d and no other has the field seen".formatted(version, latest));
     }
     if (seen.isEmpty()) {
       require(check, "comment", comment, version, latest - 1);

@@ -25,7 +25,9 @@ import java.util.Optional;
  * @param comment the words of the card's owner; empty in version 2
  * @param seen the label of a {@link Seen}; empty before version 4
  */
-@ReadsUpTo(value = ApprovalV2.SEEN_VERSION, adds = {"comment", "seen"})
+@ReadsUpTo(
+    value = ApprovalV2.SEEN_VERSION,
+    adds = {"comment", "seen"})
 public record ApprovalV2(
     int v,
     String request,
@@ -41,7 +43,7 @@ public record ApprovalV2(
     String after,
     Via via,
     @JsonInclude(JsonInclude.Include.NON_EMPTY) String comment,
-@JsonInclude(JsonInclude.Include.NON_EMPTY) String seen) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String seen) {
 
   static final int VERSION = 2;
   static final int COMMENTED_VERSION = 3;
@@ -54,9 +56,9 @@ public record ApprovalV2(
           "approval", "a delegate's comment belongs in their own statement");
     }
     if (!seen.isEmpty() && !via.statements().isEmpty()) {
- throw new EvidenceException("approval", "only a delegate's own statement says what they saw");
-}
-if (!after.isEmpty() && !Hex.spells(after, 32)) {
+      throw new EvidenceException("approval", "only a delegate's own statement says what they saw");
+    }
+    if (!after.isEmpty() && !Hex.spells(after, 32)) {
       throw new EvidenceException("approval", "after must be 32 bytes in lower-case hex, or empty");
     }
   }
@@ -76,7 +78,9 @@ if (!after.isEmpty() && !Hex.spells(after, 32)) {
         base.expires(),
         kind.label(),
         after,
-        via, "", "");
+        via,
+        "",
+        "");
   }
 
   /** Returns this approval with a comment, in the earliest version that can hold it. */
@@ -91,7 +95,8 @@ if (!after.isEmpty() && !Hex.spells(after, 32)) {
 
   private ApprovalV2 with(String text, String label) {
     int unstated = text.isEmpty() ? VERSION : COMMENTED_VERSION;
-    return new ApprovalV2(label.isEmpty() ? unstated : SEEN_VERSION,
+    return new ApprovalV2(
+        label.isEmpty() ? unstated : SEEN_VERSION,
         request,
         device,
         deviceSerial,
@@ -103,7 +108,9 @@ if (!after.isEmpty() && !Hex.spells(after, 32)) {
         expires,
         kind,
         after,
-        via, text, label);
+        via,
+        text,
+        label);
   }
 
   /** Signs with the card that has this serial. */

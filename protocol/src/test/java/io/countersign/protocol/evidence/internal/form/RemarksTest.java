@@ -104,7 +104,8 @@ class RemarksTest {
     String name = "n".repeat(32);
     String id = "ab".repeat(32);
     Statement said =
-        new Statement(3,
+        new Statement(
+            3,
             name,
             "approve",
             name,
@@ -113,9 +114,10 @@ class RemarksTest {
             id + id,
             name,
             SigningRequest.LAST_SECOND,
-            letter.repeat(most), "matched");
+            letter.repeat(most),
+            "matched");
 
- assertThat(Statement.read(said.sign("ab".repeat(16), input -> new byte[512]))).isEqualTo(said);
+    assertThat(Statement.read(said.sign("ab".repeat(16), input -> new byte[512]))).isEqualTo(said);
     assertThatThrownBy(() -> said.withComment(letter.repeat(most + 1)))
         .hasMessageContaining("shorten");
   }

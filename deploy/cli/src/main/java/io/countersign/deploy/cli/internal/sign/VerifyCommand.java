@@ -84,7 +84,7 @@ public final class VerifyCommand implements Callable<Integer> {
       names = "--require",
       paramLabel = "NAME=VALUE",
       description =
-          "With --evidence: demand a key, requester, approver, in-person approver, rebuilder, least number of approvers or rebuilders, refusals=0, or a CI job's repository, tag, branch, commit or claim.NAME. Repeatable.")
+          "With --evidence: demand a key, format, requester, approver, in-person approver, rebuilder, least number of approvers, rebuilders or people who compared (compared=2), refusals=0, or a CI job's repository, tag, branch, commit or claim.NAME. Repeatable.")
   private List<String> demands = new ArrayList<>();
 
   /** Returns the command as picocli makes it from {@code FILE SIGNATURE --public-key PEM}. */
