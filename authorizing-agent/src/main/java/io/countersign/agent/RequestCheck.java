@@ -123,7 +123,7 @@ final class RequestCheck {
     Ring.KeySet key = key(request);
     requireKeyAllows(request, key.record());
     // Before the quorum, which does not say why each rule fails.
-    new RuleCharges(agent.name(), rules()).of(request, Optional.ofNullable(ask.content()));
+    new RuleCharges(ring, agent.name(), rules()).of(request, Optional.ofNullable(ask.content()));
     quorum(request).requireEntitled(agent);
     requireDocument(signed, key, ask.content());
     requireLimits(signed, key, ask.content(), now);
@@ -257,7 +257,7 @@ final class RequestCheck {
    * @throws EvidenceException {@code approval:rule} if a batch or grant covers more than they allow
    */
   Map<MachineRule, Integer> charges(ApprovalPolicy.VerifiedRequest verified) {
-    RuleCharges charges = new RuleCharges(agent.name(), rules());
+    RuleCharges charges = new RuleCharges(ring, agent.name(), rules());
     SignedRequest signed = verified.signed();
     return Mandate.isMandate(signed.request())
         ? charges.of(Mandate.of(signed, verified.content().orElseThrow()))
@@ -269,7 +269,7 @@ final class RequestCheck {
     LimitRule.require(ring, key, signed.request(), content, now);
     if (content != null && Mandate.isMandate(signed.request())) {
       Mandate mandate = Mandate.of(signed, content);
-      new RuleCharges(agent.name(), rules()).of(mandate);
+      new RuleCharges(ring, agent.name(), rules()).of(mandate);
       if (mandate.terms() instanceof Batch batch) {
         for (int slot = 0; slot < batch.slots(); slot++) {
           Octets entry = batch.entries().get(slot).enclosed().orElse(null);

@@ -3,6 +3,7 @@ package io.countersign.agent;
 import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.MachineRule;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Grant;
@@ -22,7 +23,7 @@ import java.util.StringJoiner;
  *
  * @param rules empty for a person, or a machine without rules; then nothing is counted or refused
  */
-record RuleCharges(String agent, List<MachineRule> rules) {
+record RuleCharges(Ring ring, String agent, List<MachineRule> rules) {
   private static final String CHECK = "approval:rule";
 
   Map<MachineRule, Integer> of(SigningRequest request, Optional<Octets> content) {
@@ -83,7 +84,7 @@ record RuleCharges(String agent, List<MachineRule> rules) {
     StringJoiner reasons = new StringJoiner("; ", agent + " may not approve " + what + ": ", "");
     for (int i = 0; i < rules.size(); i++) {
       String mismatch = rules.get(i).mismatch(request).orElse(null);
-      if (mismatch == null && KeySignatures.isOne(request, content)) {
+      if (mismatch == null && KeySignatures.isOne(ring, request, content)) {
         mismatch = keySignatureMismatch(rules.get(i), request).orElse(null);
       }
       if (mismatch == null) {

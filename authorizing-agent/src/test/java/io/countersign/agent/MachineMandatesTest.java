@@ -92,7 +92,10 @@ class MachineMandatesTest {
   }
 
   private static Mandate enclosing(String name, int type) {
-    Octets bytes = TestKeySignatures.ofType(type);
+    return enclosing(name, TestKeySignatures.ofType(type));
+  }
+
+  private static Mandate enclosing(String name, Octets bytes) {
     return MAKE.of(
         Batch.PURPOSE,
         Batch.of(
@@ -107,6 +110,15 @@ class MachineMandatesTest {
   }
 
   @Test
+  void aSignatureOverAnOpenPgpKeyIsDeclinedInEveryVersion() {
+    rules(rule("*", 0));
+    for (Octets bytes : TestKeySignatures.inOtherVersions(0x20)) {
+      declines(enclosing("a.jar", bytes), true, "a signature over an OpenPGP key");
+    }
+    TestKeySignatures.inOtherVersions(0).forEach(bytes -> approves(enclosing("keys.gpg", bytes)));
+  }
+
+  @Test
   void aSignatureOverAnOpenPgpKeyNeedsARuleThatNamesIt() {
     String first = "OpenPGP key certification of main";
     rules(rule("*", 0));
@@ -118,7 +130,8 @@ class MachineMandatesTest {
     Octets alone = TestKeySignatures.ofType(0x18);
     assertThat(ask(MAKE.parent(TestRing.MAIN, "document", alone), alone).toString())
         .contains("a signature over an OpenPGP key");
-    approves(enclosing(first, 0x13));
+    declines(enclosing(first, 0x13), true, "a signature over an OpenPGP key");
+    declines(MAKE.batch(first), true, "a signature over an OpenPGP key");
     approves(enclosing("keyring.gpg", 0x00));
 
     rules(

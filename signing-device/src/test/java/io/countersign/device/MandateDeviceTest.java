@@ -46,7 +46,10 @@ import io.countersign.protocol.wire.Refusal.Code;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A device that is asked to sign under a batch or grant. */
 class MandateDeviceTest {
@@ -252,12 +255,19 @@ class MandateDeviceTest {
     assertRefuses(device, use(other, "a.jar", 0), Code.BAD_REQUEST, "mandate:purpose");
   }
 
-  @Test
-  void noGrantCoversASignatureOverAnOpenPgpKey() {
+  static Stream<Octets> keySignatures() {
+    return Stream.concat(
+        Stream.of(TestKeySignatures.ofType(0x18)),
+        TestKeySignatures.inOtherVersions(0x20).stream());
+  }
+
+  @ParameterizedTest
+  @MethodSource("keySignatures")
+  void noGrantCoversASignatureOverAnOpenPgpKey(Octets bytes) {
     assertRefuses(
         device, use(GRANT, TestKeySignatures.NAME, 0), Code.BAD_REQUEST, "mandate:purpose");
     TestMandates.Draft draft = MAKE.use(GRANT, "a.jar");
-    draft.content = TestKeySignatures.ofType(0x18);
+    draft.content = bytes;
     SignedRequest file = draft.sign();
     TestAttempt attempt = attempt(GRANT, file, 0);
     Prepare prepare =

@@ -160,7 +160,7 @@ final class Submissions {
     List<SignedApproval> approvals;
     try {
       if (isUse && body.slot().isEmpty()) {
-        KeySignatures.requireGrantable(signed.request(), body.content());
+        KeySignatures.requireGrantable(setup.ring(), signed.request(), body.content());
       }
       Admission.limits(signed, body.content(), setup.ring(), setup.clock().instant());
       approvals =

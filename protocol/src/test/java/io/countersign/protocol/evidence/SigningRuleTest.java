@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.policy.SigningRule.Reason;
 import io.countersign.protocol.internal.policy.SigningRule.Violation;
+import io.countersign.protocol.testing.TestKeySignatures;
+import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -66,6 +68,24 @@ class SigningRuleTest {
 
     assertThat(SigningRule.check(RESTRICTED, large, null).orElseThrow().detail())
         .contains("at most 1 MiB", "'countersign key purposes main document'");
+  }
+
+  @Test
+  void aRestrictedKeySignsOverAnOpenPgpKeyOnlyOpenlyAndInVersion4() {
+    Octets usual = TestKeySignatures.ofType(0x20);
+    assertThat(restricted(TestKeySignatures.NAME, usual)).isEmpty();
+    assertThat(restricted("keys.gpg", TestKeySignatures.ofType(0))).isEmpty();
+    assertThat(restricted("a.jar", usual)).contains(Reason.KIND);
+    for (Octets other : TestKeySignatures.inOtherVersions(0x20)) {
+      assertThat(restricted(TestKeySignatures.NAME, other)).contains(Reason.KIND);
+    }
+  }
+
+  private static Optional<Reason> restricted(String name, Octets content) {
+    TestMandates make = new TestMandates(MADE, Instant.parse("2030-01-01T00:00:00Z"));
+    TestMandates.Draft draft = make.use(make.grant(1), name);
+    draft.content = content;
+    return SigningRule.check(RESTRICTED, draft.sign(), content).map(Violation::reason);
   }
 
   @Test

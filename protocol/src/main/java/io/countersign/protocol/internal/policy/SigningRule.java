@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.CardRequests;
 import io.countersign.protocol.evidence.internal.request.Grant;
+import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.licence.Statement;
@@ -208,7 +209,8 @@ public final class SigningRule {
     }
     return switch (expected) {
       case DOCUMENT ->
-          checkSignable(key, request, content, bytes -> checkDocument(key.record(), bytes));
+          checkSignable(
+              key, request, content, bytes -> checkDocument(key.record(), request, bytes));
       case TYPED ->
           checkSignable(
               key, request, content, bytes -> checkTyped(key.record(), request.purpose(), bytes));
@@ -343,9 +345,16 @@ public final class SigningRule {
         document ? cause + "; " + lifting(key) : cause + "; use a key of purpose document");
   }
 
-  private static Optional<Violation> checkDocument(KeyRecord key, byte[] content) {
+  private static Optional<Violation> checkDocument(
+      KeyRecord key, SigningRequest request, byte[] content) {
     if (key.signsAnything()) {
       return Optional.empty();
+    }
+    if (KeySignatures.isHidden(request, Octets.of(content))) {
+      return violation(
+          Reason.KIND,
+          "the document would make a signature over an OpenPGP key, which key %s refuses in this form: use 'countersign key openpgp', or sign a keyring with --as openpgp"
+              .formatted(key.name()));
     }
     return ContentKind.ofSigningInput(content)
         .flatMap(

@@ -99,7 +99,8 @@ public final class PrepareChecks {
             .map(one -> Use.grantSlot(one.parent().request(), use.orElseThrow().slot()))
             .orElse(OptionalInt.empty());
     if (grantSlot.isPresent()) {
-      KeySignatures.requireGrantable(request.request(), Optional.ofNullable(prepare.content()));
+      KeySignatures.requireGrantable(
+          ring, request.request(), Optional.ofNullable(prepare.content()));
     }
     HeaderHash header = header(request, key, index, record, prepare, grantSlot);
     return new Checked(request, key, index, prepare.plan(), header, mandate, grantSlot);

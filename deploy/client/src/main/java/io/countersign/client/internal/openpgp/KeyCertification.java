@@ -4,10 +4,9 @@ import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.FormatOptions;
-import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.request.FirstCertification;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -34,8 +33,7 @@ public record KeyCertification(SigningKey key, SignatureAlgorithm algorithm, Str
   public static final String DESCRIPTION =
       "an OpenPGP key certification: it binds a user ID to a key";
 
-  private static final String TITLE = "OpenPGP key certification of ";
-  private static final int MAX_USER_ID_BYTES = 255;
+  private static final String TITLE = FirstCertification.NAME;
 
   /** In a hashed key, the prefix, the length and the version come first. */
   private static final int CREATION_TIME_OFFSET = 4;
@@ -51,9 +49,7 @@ public record KeyCertification(SigningKey key, SignatureAlgorithm algorithm, Str
   }
 
   static void requireUserId(String userId) {
-    if (userId.isBlank()
-        || userId.getBytes(StandardCharsets.UTF_8).length > MAX_USER_ID_BYTES
-        || userId.codePoints().anyMatch(point -> Name.isControl(point) || point == 0xfffd)) {
+    if (!FirstCertification.isUserId(userId)) {
       throw new FormatException(
           "a user ID is 1 to 255 bytes of UTF-8 without control characters, such as"
               + " 'Example Releases <releases@example.org>'");
@@ -62,28 +58,6 @@ public record KeyCertification(SigningKey key, SignatureAlgorithm algorithm, Str
 
   public ToBeSigned toBeSigned() {
     return trailer().message(whole());
-  }
-
-  /**
-   * Returns what an Ed25519 key's message is the hash of, if the request is for its own
-   * certification.
-   */
-  public static Optional<Octets> behind(SigningKey key, SigningRequest request) {
-    String start = TITLE + key.name() + ": ";
-    if (key.type() != KeyType.ED25519 || !request.name().startsWith(start)) {
-      return Optional.empty();
-    }
-    try {
-      KeyCertification named =
-          new KeyCertification(
-              key, SignatureAlgorithm.ED25519, request.name().substring(start.length()));
-      return named
-          .whole()
-          .content()
-          .filter(whole -> named.toBeSigned().digest().equals(request.dochash()));
-    } catch (FormatException noUserId) {
-      return Optional.empty();
-    }
   }
 
   /** Returns true if the request's name says that it is for a certification. */

@@ -34,7 +34,7 @@ public final class KeySignature {
   public static final String NAME = KeySignatures.NAME;
 
   /** The format of the subject that shows approvers what an Ed25519 key signs the hash of. */
-  public static final String FORMAT = "openpgp-key";
+  public static final String FORMAT = KeySignatures.FORMAT;
 
   private static final String PACKETS = "packets";
 

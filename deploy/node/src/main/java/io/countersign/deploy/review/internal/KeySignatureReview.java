@@ -1,12 +1,15 @@
 package io.countersign.deploy.review.internal;
 
-import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.client.internal.openpgp.KeyStatement;
 import io.countersign.client.internal.openpgp.KeyStatement.Act;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.request.FirstCertification;
+import io.countersign.protocol.evidence.internal.request.Grant;
+import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.ArrayList;
@@ -27,8 +30,9 @@ public final class KeySignatureReview {
 
   /** Returns the warnings for a request in which no key signature can be seen. */
   public static List<String> unshown(SigningRequest request) {
-    return Stream.of(request.name(), NamedFile.nameOf(request))
-            .anyMatch(name -> name.startsWith(KeySignature.NAME))
+    return KeySignatures.isDeclared(request)
+            || Stream.of(KeySignatures.NAME, FirstCertification.NAME)
+                .anyMatch(NamedFile.nameOf(request)::startsWith)
         ? List.of(
             "it is named as an OpenPGP key signature, but none can be shown, so it may be anything")
         : List.of();
@@ -58,23 +62,43 @@ public final class KeySignatureReview {
    * sheet.
    */
   static Optional<Review> of(Ring ring, SigningRequest request, Octets content, Page page) {
+    if (FirstCertification.behind(ring, request, content).isPresent()) {
+      return Optional.empty();
+    }
     // An Ed25519 key signs the hash of the packets, so its content is never the packets.
     Optional<Octets> hashed =
         KeyType.of(request.algorithm()).signsDigest()
             ? Optional.of(content)
             : KeySignature.behind(request);
     Optional<KeyStatement> said = hashed.map(Octets::toByteArray).flatMap(KeyStatement::of);
-    if (said.isEmpty()) {
-      unshown(request).forEach(page::warn);
+    if (said.isPresent()) {
+      return Optional.of(describe(ring, request.key(), said.get(), page));
     }
-    return said.filter(
-            one ->
-                !(KeyCertification.isNamedAsOne(request)
-                    && request.subject() == null
-                    && one.act() == Act.CERTIFY
-                    && one.time().equals(one.primary().created())
-                    && one.expires().isEmpty()))
-        .map(one -> describe(ring, request.key(), one, page));
+    unshown(request).forEach(page::warn);
+    return hashed.flatMap(KeySignatures::over).map(form -> unreadable(form, page));
+  }
+
+  private static Review unreadable(KeySignatures.Form form, Page page) {
+    page.warn(
+        "Countersign does not make such requests. It may revoke this key, or let another key sign in its name");
+    return page.finish(
+        "binary",
+        "an OpenPGP signature over a key, of type 0x%02x and version %d"
+            .formatted(form.type(), form.version()),
+        List.of());
+  }
+
+  /** Returns the warning for a grant under which its key could be made to sign over itself. */
+  static Optional<String> ofGrant(Ring ring, Grant grant) {
+    return ring.key(grant.key())
+        .filter(
+            key ->
+                grant.purposes().contains(Purposes.DOCUMENT)
+                    && KeySignatures.canPassUnseen(key.record()))
+        .map(
+            key ->
+                "if key %s is an OpenPGP primary key, %s can use this grant to revoke it, or to add a subkey that outlasts the grant: give grants only to a subkey"
+                    .formatted(key.name(), grant.requester()));
   }
 
   private static Review describe(Ring ring, String signer, KeyStatement said, Page page) {

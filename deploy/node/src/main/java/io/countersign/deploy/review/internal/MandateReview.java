@@ -30,7 +30,7 @@ public final class MandateReview {
   public static Review of(
       Ring ring, Mandate mandate, Map<Integer, CopyComparison> confirmed, boolean full) {
     return mandate.terms() instanceof Grant grant
-        ? grant(grant)
+        ? grant(grant).warning(KeySignatureReview.ofGrant(ring, grant).stream().toList())
         : batch(ring, mandate, confirmed, full);
   }
 

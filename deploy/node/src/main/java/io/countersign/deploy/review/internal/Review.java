@@ -1,7 +1,6 @@
 package io.countersign.deploy.review.internal;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.ApkSigning;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.client.internal.openpgp.KeyCertification;
@@ -11,6 +10,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.request.FirstCertification;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.ssh.SshCertificate;
@@ -86,9 +86,7 @@ public record Review(
                       ofBytes(
                           ring,
                           request,
-                          ring.key(request.key())
-                              .flatMap(
-                                  key -> KeyCertification.behind(SigningKey.of(ring, key), request))
+                          FirstCertification.behind(ring, request, content)
                               .map(Octets::toByteArray)
                               .orElse(bytes),
                           page));

@@ -123,11 +123,31 @@ class KeySignatureReviewTest {
 
   @Test
   void aUserIdForgesNoLineOfAFirstCertification() {
-    for (String gap : List.of("\n", " ".repeat(66))) {
-      Review review = review(FIRST, certification("A" + gap + "key fingerprint: 00", 0));
+    Review folded = review(FIRST, certification("A" + " ".repeat(66) + "key fingerprint: 00", 0));
+    Review broken = review(FIRST, certification("A\nkey fingerprint: 00", 0));
 
-      assertThat(review.title()).startsWith("an OpenPGP key certification");
-      assertThat(review.body()).filteredOn(row -> row.startsWith("key fingerprint")).hasSize(1);
+    assertThat(folded.title()).startsWith("an OpenPGP key certification");
+    assertThat(folded.body()).filteredOn(row -> row.startsWith("key fingerprint")).hasSize(1);
+    assertThat(broken.body()).noneMatch(row -> row.startsWith("key fingerprint"));
+  }
+
+  @Test
+  void aRevocationOfVersion3IsNamedAndWarnedOf() {
+    Review review = review("notes.bin", Arrays.concatenate(OWN, hex("2060000000")));
+
+    assertThat(review.title()).contains("OpenPGP signature over a key", "0x20");
+    assertThat(review.compared().warnings()).anyMatch(text -> text.contains("may revoke"));
+  }
+
+  @Test
+  void aGrantWarnsIfItsKeyCouldSignOverItself() {
+    TestMandates make = new TestMandates(MADE, Instant.ofEpochSecond(ANY.notBefore()));
+    for (String purpose : List.of("document", "jws")) {
+      var grant = make.of("grant", make.terms(TestRing.REQUESTER, purpose, 60, 1));
+
+      assertThat(MandateReview.of(MADE.ring(), grant, Map.of(), false).warnings())
+          .filteredOn(text -> text.contains("OpenPGP primary key"))
+          .hasSize(purpose.equals("document") ? 1 : 0);
     }
   }
 
@@ -184,7 +204,7 @@ class KeySignatureReviewTest {
         userId.getBytes(StandardCharsets.UTF_8),
         hex(
             "0413010800250502%08x162104%s021b0304150a090804ff0000002b"
-                .formatted(time, "ab".repeat(20))));
+                .formatted(time, DocumentDigests.hash("SHA-1", OWN).hex())));
   }
 
   private static Batch.Entry entry(byte[] bytes, boolean enclosed) {

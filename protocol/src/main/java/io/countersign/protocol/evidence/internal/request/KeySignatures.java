@@ -1,10 +1,15 @@
 package io.countersign.protocol.evidence.internal.request;
 
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Recognizes a request for a signature over an OpenPGP key, which can revoke the key or let another
@@ -14,41 +19,104 @@ public final class KeySignatures {
   /** The start of such a request's name. */
   public static final String NAME = "OpenPGP key signature: ";
 
-  /** That of a key's first self-certification, which counts as an ordinary document. */
-  private static final String FIRST = "OpenPGP key certification of ";
+  /** The format of the subject that shows approvers what an Ed25519 key signs the hash of. */
+  public static final String FORMAT = "openpgp-key";
 
-  private static final int FIRST_TYPE = 0x13;
   private static final int LOWEST_TYPE = 0x10;
   private static final int END_BYTES = 6;
+  private static final int VERSION_5_END_BYTES = 10;
+
+  /** A version 3 trailer is only the type and a time. */
+  private static final int VERSION_3_BYTES = 5;
+
+  /** The certifications, bindings and revocations (RFC 9580, section 5.2.1). */
+  private static final Set<Integer> VERSION_3_TYPES =
+      Set.of(0x10, 0x11, 0x12, 0x13, 0x18, 0x19, 0x1f, 0x20, 0x28, 0x30);
+
+  /** The version and the type of a signature. */
+  public record Form(int version, int type) {}
 
   private KeySignatures() {}
 
-  public static boolean isOne(SigningRequest request, Optional<Octets> content) {
-    int type = content.map(bytes -> type(bytes.asBuffer())).orElse(0);
+  /**
+   * Returns true if the bytes are one, or the request says so. A key's first certification counts
+   * as an ordinary document.
+   */
+  public static boolean isOne(Ring ring, SigningRequest request, Optional<Octets> content) {
+    return (isDeclared(request) || content.flatMap(KeySignatures::over).isPresent())
+        && content.flatMap(bytes -> FirstCertification.behind(ring, request, bytes)).isEmpty();
+  }
+
+  /** Returns true if the request's name or subject says that it is for one. */
+  public static boolean isDeclared(SigningRequest request) {
+    FileSubject subject = request.subject();
     return request.name().startsWith(NAME)
-        || (type >= LOWEST_TYPE && !(type == FIRST_TYPE && request.name().startsWith(FIRST)));
+        || request.name().startsWith(FirstCertification.NAME)
+        || (subject != null && subject.format().equals(FORMAT));
+  }
+
+  /** Returns true for one that poses as a file, or has a version that no sheet can explain. */
+  public static boolean isHidden(SigningRequest request, Octets content) {
+    return over(content).filter(form -> form.version() != 4 || !isDeclared(request)).isPresent();
+  }
+
+  /** Returns true if the key signs hashes, behind which its devices cannot recognize one. */
+  public static boolean canPassUnseen(KeyRecord key) {
+    return key.signsAnything() || !KeyType.of(key).signsDigest();
   }
 
   /**
    * @throws EvidenceException {@code mandate:purpose} if this use of a grant is one
    */
-  public static void requireGrantable(SigningRequest use, Optional<Octets> content) {
-    if (isOne(use, content)) {
+  public static void requireGrantable(Ring ring, SigningRequest use, Optional<Octets> content) {
+    if (isOne(ring, use, content)) {
       throw new EvidenceException(
           "mandate:purpose",
-          "no grant covers a signature over an OpenPGP key: ask without the grant");
+          "no grant covers a signature over an OpenPGP key, which '%s' would make: ask without the grant"
+              .formatted(use.name()));
     }
   }
 
-  /** Returns 0 unless a key is followed by a trailer of version 4 (RFC 9580, section 5.2.4). */
-  private static int type(ByteBuffer hashed) {
-    int end = hashed.limit() - END_BYTES;
-    if (end < 0 || hashed.get(0) != (byte) 0x99 || hashed.getShort(end) != 0x04ff) {
-      return 0;
+  /**
+   * Returns the signature over a key that signing the bytes would make (RFC 9580, section 5.2.4).
+   */
+  public static Optional<Form> over(Octets content) {
+    ByteBuffer hashed = content.asBuffer();
+    return counted(hashed, 4, END_BYTES)
+        .or(() -> counted(hashed, 5, VERSION_5_END_BYTES))
+        .or(() -> counted(hashed, 6, END_BYTES))
+        .or(() -> ofVersion3(hashed));
+  }
+
+  /**
+   * Reads a trailer that ends with its version, 0xff and its length. A salt may precede the key.
+   */
+  private static Optional<Form> counted(ByteBuffer hashed, int version, int endBytes) {
+    int end = hashed.limit() - endBytes;
+    if (end < 0 || hashed.get(end) != version || hashed.get(end + 1) != (byte) 0xff) {
+      return Optional.empty();
     }
-    int length = hashed.getInt(end + 2);
-    return length >= END_BYTES && length < end && hashed.get(end - length) == 4
-        ? hashed.get(end - length + 1) & 0xff
-        : 0;
+    int length = hashed.getInt(hashed.limit() - Integer.BYTES);
+    if (length < END_BYTES || length >= end || hashed.get(end - length) != version) {
+      return Optional.empty();
+    }
+    int type = hashed.get(end - length + 1) & 0xff;
+    return type >= LOWEST_TYPE ? Optional.of(new Form(version, type)) : Optional.empty();
+  }
+
+  /** Any five bytes can be such a trailer, so the key packet before them decides. */
+  private static Optional<Form> ofVersion3(ByteBuffer hashed) {
+    int end = hashed.limit() - VERSION_3_BYTES;
+    return end > 0 && VERSION_3_TYPES.contains((int) hashed.get(end)) && startsWithKey(hashed, end)
+        ? Optional.of(new Form(3, hashed.get(end)))
+        : Optional.empty();
+  }
+
+  private static boolean startsWithKey(ByteBuffer hashed, int end) {
+    return switch (hashed.get(0) & 0xff) {
+      case 0x99 -> 3 + hashed.getChar(1) <= end && hashed.get(3) >= 2 && hashed.get(3) <= 6;
+      case 0x9a, 0x9b -> 5 + Integer.toUnsignedLong(hashed.getInt(1)) <= end;
+      default -> false;
+    };
   }
 }

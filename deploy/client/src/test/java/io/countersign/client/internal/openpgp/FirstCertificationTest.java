@@ -1,0 +1,87 @@
+package io.countersign.client.internal.openpgp;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.LocalSigner;
+import io.countersign.client.internal.SigningKey;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.request.FirstCertification;
+import io.countersign.protocol.evidence.internal.request.KeySignatures;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.time.Instant;
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Holds the devices' own encoding of a first certification against Bouncy Castle's. */
+class FirstCertificationTest {
+  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final SigningKey RSA =
+      SigningKey.of(MADE.ring(), MADE.ring().key("main").orElseThrow());
+  private static final String USER = "Zoë: CI/CD <zoe@example.org>";
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = ".*PSS.*")
+  void isRecognizedOnlyIfNoByteDiffers(SignatureAlgorithm algorithm) {
+    SigningKey key = algorithm == SignatureAlgorithm.ED25519 ? ed25519() : RSA;
+    ToBeSigned honest = new KeyCertification(key, algorithm, USER).toBeSigned();
+    SigningRequest request = request(honest.name(), honest);
+    Octets content = honest.content().orElseThrow();
+
+    assertThat(FirstCertification.behind(key.publicKey(), key.created(), request, content))
+        .isPresent();
+    for (int at = 0; at < content.length(); at++) {
+      byte[] other = content.toByteArray();
+      other[at] = (byte) (other[at] == 0 ? 1 : 0);
+      assertThat(
+              FirstCertification.behind(key.publicKey(), key.created(), request, Octets.of(other)))
+          .as("byte %d", at)
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void passesAsADocumentOnlyForItsOwnKeyAndUnderItsOwnName() {
+    SigningKey imported = new SigningKey("main", RSA.publicKey(), RSA.purposes(), Instant.EPOCH);
+    String name = FirstCertification.NAME + "main";
+
+    assertThat(isKeySignature(name, RSA)).isFalse();
+    assertThat(isKeySignature(name, imported)).isFalse();
+    assertThat(isKeySignature("a.jar", RSA)).isTrue();
+    assertThat(isKeySignature(name, LocalSigner.MAIN.key())).isTrue();
+  }
+
+  private static boolean isKeySignature(String name, SigningKey key) {
+    ToBeSigned bytes =
+        new KeyCertification(key, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, USER).toBeSigned();
+    return KeySignatures.isOne(MADE.ring(), request(name, bytes), bytes.content());
+  }
+
+  private static SigningKey ed25519() {
+    byte[] point = new byte[32];
+    Ed25519.generatePublicKey(new byte[32], 0, point, 0);
+    return new SigningKey("main", Ed25519Keys.of(point), RSA.purposes(), RSA.created());
+  }
+
+  private static SigningRequest request(String name, ToBeSigned bytes) {
+    return new SigningRequest(
+        1,
+        "main",
+        bytes.purpose(),
+        bytes.algorithm().label(),
+        "any",
+        bytes.digest().hex(),
+        bytes.size(),
+        name,
+        "content",
+        "ci",
+        1,
+        2,
+        "00".repeat(16));
+  }
+}
