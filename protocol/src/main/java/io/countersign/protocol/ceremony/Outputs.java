@@ -1,5 +1,6 @@
 package io.countersign.protocol.ceremony;
 
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.Json;
@@ -8,7 +9,6 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.key.AdminKey;
 import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.Enc;
@@ -158,9 +158,9 @@ public final class Outputs {
     Configuration content = new Configuration(record, PlanAccess.of(plan).policy());
     return admin.unsigned(
         RingRecord.TYPE,
-        plan.v() == PlanAccess.LATEST_PLAN
-            ? content.firstPayload(Feature.DIRECT_UPGRADE.version())
-            : content.firstPayload());
+        ChosenVersion.ofPlan(plan.v())
+            .map(chosen -> content.firstPayload(chosen.records()))
+            .orElseGet(content::firstPayload));
   }
 
   /**

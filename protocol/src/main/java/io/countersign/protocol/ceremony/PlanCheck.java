@@ -1,5 +1,6 @@
 package io.countersign.protocol.ceremony;
 
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
@@ -193,7 +194,7 @@ final class PlanCheck {
   void adminKey(int v, List<PlanKey> keys) {
     require(
         !isNewRing
-            || v == PlanAccess.LATEST_PLAN
+            || ChosenVersion.ofPlan(v).isPresent()
             || keys.stream()
                 .filter(key -> key.name().equals(RingRecord.SWA))
                 .allMatch(PlanKey::hasDealer),

@@ -5,6 +5,7 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.RingBefore;
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.engine.Ci;
@@ -300,7 +301,7 @@ final class Fixture {
       policy = policy.with(new AccessPolicy.Machine(agent.name(), TrialRules.EVERYTHING, ""));
     }
     return new Plan(
-        PlanAccess.LATEST_PLAN,
+        ChosenVersion.V5.plan(),
         plan.ring(),
         PlanAccess.of(policy).nonce(plan.nonce()),
         plan.issued(),

@@ -1,6 +1,7 @@
 package io.countersign.coordinator.internal.assessment;
 
 import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.custody.ContinuityKeys;
@@ -21,7 +22,7 @@ final class UpgradeFindings {
   private UpgradeFindings() {}
 
   static Optional<Finding> of(Ring ring) {
-    if (Feature.SURVIVAL_PROOFS.in(ring.formatVersion())
+    if (ring.formatVersion() >= ChosenVersion.LATEST.records()
         || ring.inForce(Role.DEVICE).stream()
             .allMatch(device -> LOOPBACK.matcher(device.address()).matches())) {
       return Optional.empty();
@@ -31,8 +32,18 @@ final class UpgradeFindings {
             .flatMap(role -> ring.inForce(role).stream())
             .map(Ring.Party::name)
             .collect(Collectors.joining(","));
-    List<String> command = new ArrayList<>(List.of("ring", "upgrade"));
-    List<String> lacks = new ArrayList<>(List.of("no card can replace a lost requester"));
+    List<String> command =
+        new ArrayList<>(
+            List.of(
+                "ring",
+                "upgrade",
+                "--record-version",
+                Integer.toString(ChosenVersion.LATEST.records())));
+    List<String> lacks = new ArrayList<>();
+    if (!Feature.SURVIVAL_PROOFS.in(ring.formatVersion())) {
+      lacks.add("no card can replace a lost requester");
+      lacks.add("nothing proves before a removal that those who remain suffice");
+    }
     List<String> conditions = new ArrayList<>(List.of("all nodes and clients run this release"));
     if (!unreported.isEmpty()) {
       command.addAll(List.of("--confirm", unreported));
@@ -51,7 +62,7 @@ final class UpgradeFindings {
       conditions.add("no GitHub job uses --oidc-token-file");
       command.add("--oidc-bind-key");
     }
-    lacks.add("and nothing proves before a removal that those who remain suffice");
+    lacks.add("approvals do not state what was compared, and no key can be limited to formats");
     return Optional.of(
         Finding.of(
             "ring-outdated",

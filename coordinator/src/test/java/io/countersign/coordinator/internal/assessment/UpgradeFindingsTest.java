@@ -39,6 +39,12 @@ class UpgradeFindingsTest {
         .contains("stolen disk", "countersign ring upgrade");
 
     people.upgrade(ring);
+    Finding atFive = UpgradeFindings.of(ring).orElseThrow();
+    assertThat(atFive.state()).isEqualTo(Finding.State.ADVICE);
+    assertThat(atFive.sentence())
+        .contains("what was compared", "ring upgrade --record-version 6")
+        .doesNotContain("stolen disk", "lost requester");
+    people.upgrade(ring, 6);
     assertThat(UpgradeFindings.of(ring)).isEmpty();
   }
 }

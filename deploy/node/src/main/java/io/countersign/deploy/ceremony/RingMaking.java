@@ -36,6 +36,7 @@ public final class RingMaking {
   private final UnaryOperator<String> hosts;
   private final List<AccessPolicy.Person> people;
   private final boolean hasDealer;
+  private final UnaryOperator<Plan> versioned;
 
   /** Runs one ceremony. */
   @FunctionalInterface
@@ -50,7 +51,14 @@ public final class RingMaking {
    * @param say receives progress messages
    */
   public RingMaking(Path home, Consumer<String> say, Clock clock) {
-    this(home, say, clock, LocalPlan.LOOPBACK, List.of(), /* hasDealer= */ true);
+    this(
+        home,
+        say,
+        clock,
+        LocalPlan.LOOPBACK,
+        List.of(),
+        /* hasDealer= */ true,
+        UnaryOperator.identity());
   }
 
   private RingMaking(
@@ -59,7 +67,9 @@ public final class RingMaking {
       Clock clock,
       UnaryOperator<String> hosts,
       List<AccessPolicy.Person> people,
-      boolean hasDealer) {
+      boolean hasDealer,
+      UnaryOperator<Plan> versioned) {
+    this.versioned = versioned;
     this.hasDealer = hasDealer;
     this.people = List.copyOf(people);
     this.home = home;
@@ -70,17 +80,29 @@ public final class RingMaking {
 
   /** Returns a copy that takes each party's host from a function of its name. */
   public RingMaking at(UnaryOperator<String> addresses) {
-    return new RingMaking(home, say, clock, addresses, people, hasDealer);
+    return new RingMaking(home, say, clock, addresses, people, hasDealer, versioned);
   }
 
   /** Returns a copy whose rings have these people at every device, in place of machines. */
   public RingMaking approvedBy(List<AccessPolicy.Person> approvers) {
-    return new RingMaking(home, say, clock, hosts, approvers, hasDealer);
+    return new RingMaking(home, say, clock, hosts, approvers, hasDealer, versioned);
   }
 
   /** Returns a copy whose rings have an Ed25519 admin key. */
   public RingMaking withoutDealer() {
-    return new RingMaking(home, say, clock, hosts, people, /* hasDealer= */ false);
+    return new RingMaking(home, say, clock, hosts, people, /* hasDealer= */ false, versioned);
+  }
+
+  /** Returns a copy whose rings start at this record version: 5 or 6. */
+  public RingMaking startingAt(int recordVersion) {
+    return new RingMaking(
+        home,
+        say,
+        clock,
+        hosts,
+        people,
+        hasDealer,
+        plan -> LocalPlan.startingAt(recordVersion, plan));
   }
 
   /**
@@ -100,9 +122,10 @@ public final class RingMaking {
     RingFolder target = RingFolder.of(home, shape.ring());
     try (MakingFolder making = MakingFolder.begin(target, say)) {
       Plan plan =
-          hasDealer
-              ? LocalPlan.fresh(shape, main, people, clock.instant(), hosts)
-              : LocalPlan.withoutDealer(shape, main, people, clock.instant(), hosts);
+          versioned.apply(
+              hasDealer
+                  ? LocalPlan.fresh(shape, main, people, clock.instant(), hosts)
+                  : LocalPlan.withoutDealer(shape, main, people, clock.instant(), hosts));
       Path inside = making.home();
       Optional<Fault> fault =
           run.of(new LocalCeremony(inside, plan, ONE_FOR_ALL, say, clock), inside, plan);

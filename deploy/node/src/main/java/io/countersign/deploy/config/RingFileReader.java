@@ -8,6 +8,7 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.RingBefore;
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Name;
@@ -29,10 +30,10 @@ import java.util.Map;
  */
 public final class RingFileReader {
   /** Version 2 of the file has an access policy, and allows a list of purposes. */
-  private static final int LATEST_VERSION = 4;
+  private static final int LATEST_VERSION = ChosenVersion.LATEST.ringFile();
 
-  /** The version from which the ring starts at version 5 of records. */
-  private static final int STARTS_UPGRADED = 4;
+  /** The version from which the ring starts at version 5 of records, or later. */
+  private static final int STARTS_UPGRADED = ChosenVersion.V5.ringFile();
 
   /** The version from which a device has a separate message server unless it says otherwise. */
   private static final int SPLIT_BY_DEFAULT = 3;
@@ -110,7 +111,9 @@ public final class RingFileReader {
             ? policy.access(entitled, keys, makers, hasSites && version >= STARTS_UPGRADED)
             : PlanAccess.NONE;
     int planVersion =
-        version >= STARTS_UPGRADED ? access.versionLike(PlanAccess.LATEST_PLAN) : access.version();
+        ChosenVersion.ofRingFile(version)
+            .map(chosen -> access.versionLike(chosen.plan()))
+            .orElseGet(access::version);
     String whole = access.nonce(nonce);
     long from = issued.getEpochSecond();
     long to = from + validity.toSeconds();

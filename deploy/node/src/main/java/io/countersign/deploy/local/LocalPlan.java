@@ -4,6 +4,7 @@ import io.countersign.deploy.local.internal.Ports;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
 import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -131,6 +132,33 @@ public final class LocalPlan {
     return of(shape, Main.ED25519, main, people, now, hosts);
   }
 
+  /**
+   * Returns a copy of a local ring's plan, whose ring starts at the given record version.
+   *
+   * @throws IllegalArgumentException unless the version is 5 or 6
+   */
+  public static Plan startingAt(int recordVersion, Plan plan) {
+    ChosenVersion chosen =
+        ChosenVersion.ofRecords(recordVersion)
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "no ring can start at record version " + recordVersion));
+    PlanAccess access = access(PlanAccess.of(plan).policy().people(), plan.keys(), plan.agents());
+    return new Plan(
+        chosen.plan(),
+        plan.ring(),
+        access.nonce(plan.nonce()),
+        plan.issued(),
+        plan.notAfter(),
+        plan.lead(),
+        plan.seats(),
+        plan.agents(),
+        plan.keys(),
+        plan.guard(),
+        plan.manufacturers());
+  }
+
   private static Plan of(
       RingPlan shape,
       Main admin,
@@ -187,9 +215,12 @@ public final class LocalPlan {
     shape.guarding().names().forEach(source -> seat(source, Role.HEARTBEAT, false));
     shape.guarding().satelliteNames().forEach(one -> seat(one, Role.SATELLITE, false));
     List<PlanKey> keys = keys();
-    PlanAccess access = access(keys, agents);
+    PlanAccess access =
+        people.isEmpty() && admin.type().hasDealer()
+            ? PlanAccess.NONE
+            : access(people, keys, agents);
     return new Plan(
-        admin.type().hasDealer() ? access.version() : PlanAccess.LATEST_PLAN,
+        admin.type().hasDealer() ? access.version() : ChosenVersion.DEFAULT.plan(),
         shape.ring(),
         access.nonce(nonce),
         issued,
@@ -202,15 +233,13 @@ public final class LocalPlan {
         List.of());
   }
 
-  private PlanAccess access(List<PlanKey> keys, List<Plan.Agent> agents) {
-    if (people.isEmpty() && admin.type().hasDealer()) {
-      return PlanAccess.NONE;
-    }
+  private static PlanAccess access(
+      List<AccessPolicy.Person> people, List<PlanKey> keys, List<Plan.Agent> agents) {
     List<String> names = keys.stream().map(PlanKey::name).toList();
     AccessPolicy policy =
         AccessPolicy.NONE.with(new AccessPolicy.Requester(Names.REQUESTER, "", names));
     if (people.isEmpty()) {
-      // An Ed25519 admin key needs a record 0 with a policy, in which every machine has rules.
+      // From version 5, record 0 has a policy, in which every machine has rules.
       for (Plan.Agent agent : agents) {
         policy = policy.with(new AccessPolicy.Machine(agent.name(), TrialRules.EVERYTHING, ""));
       }

@@ -28,8 +28,8 @@ public record PlanAccess(AccessPolicy policy, String administrator, long tempora
   /** The version of plans that have these terms. */
   public static final int PLAN_VERSION = 2;
 
-  /** The version of plans with these terms whose ring starts at version 5 of records. */
-  public static final int LATEST_PLAN = 3;
+  /** The latest version of plans. Those after 2 differ only in their {@link ChosenVersion}. */
+  public static final int LATEST_PLAN = 4;
 
   /** The terms that a plan of version 1 implies. */
   public static final PlanAccess NONE = of(AccessPolicy.NONE);
@@ -96,7 +96,7 @@ public record PlanAccess(AccessPolicy policy, String administrator, long tempora
 
   /** Like {@link #version}, but keeps the first record version that another plan asks for. */
   public int versionLike(int other) {
-    return other == LATEST_PLAN && !equals(NONE) ? LATEST_PLAN : version();
+    return ChosenVersion.ofPlan(other).isPresent() && !equals(NONE) ? other : version();
   }
 
   /**

@@ -8,6 +8,7 @@ import io.countersign.deploy.config.Problems;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.RingRecord;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -30,7 +32,7 @@ import java.util.stream.Collectors;
  * @param people their enrolment requests
  * @param type of the document key
  * @param bits of the RSA keys
- * @param olderClients true for a ring that release 0.4.0 can read
+ * @param version empty for a ring that release 0.4.0 can read
  */
 public record NewRingFile(
     String ring,
@@ -41,7 +43,7 @@ public record NewRingFile(
     KeyType adminType,
     int bits,
     int coordinators,
-    boolean olderClients) {
+    Optional<ChosenVersion> version) {
   private static final String HEADING = "No ring file was written";
   private static final String TEMPLATE =
       """
@@ -111,7 +113,7 @@ public record NewRingFile(
     }
     problems.throwIfAny(HEADING);
     return TEMPLATE.formatted(
-        olderClients ? 3 : 4,
+        version.map(ChosenVersion::ringFile).orElse(3),
         word(ring),
         sites.size() / 2 + 1,
         String.join("\n", siteLines),
@@ -131,7 +133,7 @@ public record NewRingFile(
 
   /** Two people need each other's approval and their own. */
   private String operator() throws IOException {
-    return olderClients || people.size() <= 2
+    return version.isEmpty() || people.size() <= 2
         ? "operator"
         : "{ name = operator, person = %s }"
             .formatted(word(EnrolmentFile.read(people.get(0)).name()));
@@ -154,7 +156,8 @@ public record NewRingFile(
         problems.add(String.valueOf(e.getMessage()));
       }
     }
-    return (olderClients ? parsed : Site.prepared(parsed)).stream().map(NewRingFile::line).toList();
+    return (version.isEmpty() ? parsed : Site.prepared(parsed))
+        .stream().map(NewRingFile::line).toList();
   }
 
   private static String line(Site site) {

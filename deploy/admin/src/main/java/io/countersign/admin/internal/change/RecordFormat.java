@@ -36,7 +36,7 @@ final class RecordFormat {
 
   /** Returns true if a record is due even if it changes nothing but the version. */
   boolean upgrades() {
-    return Feature.DIRECT_UPGRADE.begins(ring().formatVersion(), earliestVersion);
+    return Versions.isUpgrade(ring().formatVersion(), earliestVersion);
   }
 
   /** Returns the content of a record that only upgrades, if one is due. It keeps the date. */

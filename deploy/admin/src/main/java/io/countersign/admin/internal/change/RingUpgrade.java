@@ -1,11 +1,11 @@
 package io.countersign.admin.internal.change;
 
 import io.countersign.admin.AdminException;
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.oidc.JobCredential;
 import io.countersign.protocol.internal.record.Safeguards;
 import java.io.IOException;
@@ -29,12 +29,14 @@ public record RingUpgrade(Optional<String> operator, boolean bindsKeys) {
    * The record that moves the version may change nothing else. Settings go first, so that the ring
    * is advised to upgrade until all is done.
    */
-  public ChangeResult apply(RingUpdater updater) throws IOException, InterruptedException {
+  public ChangeResult apply(RingUpdater updater, ChosenVersion target)
+      throws IOException, InterruptedException {
     Ring ring = updater.ring();
+    int version = Math.max(target.records(), ring.formatVersion());
     if (!settings(ring).changesNothing()) {
-      if (ring.formatVersion() < Versions.DEFAULT_RECORDS) {
+      if (ring.formatVersion() < version) {
         RecordReaders.of(updater.session(), updater.folder())
-            .require(ring.record(), Versions.DEFAULT_RECORDS, REASON);
+            .require(ring.record(), version, REASON);
         updater.progress("this takes two requests: the requesters' settings, and then the upgrade");
         updater.laterSteps().expect();
       }
@@ -44,14 +46,14 @@ public record RingUpgrade(Optional<String> operator, boolean bindsKeys) {
       }
       updater.laterSteps().neededOnlyIf(false);
     }
-    updater.requireVersion(Versions.DEFAULT_RECORDS, REASON);
+    updater.requireVersion(version, REASON);
     Ring before = updater.ring().snapshot();
-    updater.summarizeBy(diff -> diff.withVersion(before.formatVersion(), Versions.DEFAULT_RECORDS));
-    return updater.apply(RingChange::of, outcome(before));
+    updater.summarizeBy(diff -> diff.withVersion(before.formatVersion(), version));
+    return updater.apply(RingChange::of, outcome(before, version));
   }
 
-  /** Says what the ring has after the upgrade, when {@code status} no longer advises one. */
-  static String outcome(Ring ring) {
+  /** Says what the ring has, and still lacks, after the upgrade to a record version. */
+  static String outcome(Ring ring, int version) {
     List<String> lacks = new ArrayList<>();
     if (Safeguards.likelyOperator(ring).isPresent()) {
       lacks.add(
@@ -60,9 +62,14 @@ public record RingUpgrade(Optional<String> operator, boolean bindsKeys) {
     if (!Safeguards.unbound(ring).isEmpty()) {
       lacks.add("a stolen GitHub token can ask (run this again with --oidc-bind-key)");
     }
+    String later =
+        version < ChosenVersion.LATEST.records()
+            ? "; --record-version %d adds more, once all nodes and clients run release %s"
+                .formatted(ChosenVersion.LATEST.records(), ChosenVersion.LATEST.release())
+            : "";
     return lacks.isEmpty()
-        ? "the ring has all the protections of a new one"
-        : "the ring is upgraded, but " + String.join(", and ", lacks);
+        ? "the ring has all the protections of a new one" + later
+        : "the ring is upgraded, but " + String.join(", and ", lacks) + later;
   }
 
   RingChange settings(Ring ring) {

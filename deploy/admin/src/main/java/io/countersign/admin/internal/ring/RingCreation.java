@@ -10,6 +10,7 @@ import io.countersign.deploy.keyfile.internal.OpenPgpIdentity;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.internal.ed25519.Sodium;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -17,6 +18,7 @@ import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -24,6 +26,7 @@ import java.util.function.Supplier;
  *
  * @param shape asked only if the ring is created, so that it cannot fail an existing ring
  * @param noDealer true to make both keys Ed25519
+ * @param version empty for the oldest record version that fits
  * @param stages hears the title of each stage
  * @param details hears the steps within one
  */
@@ -33,6 +36,7 @@ public record RingCreation(
     DatabaseSettings database,
     KeyImport existing,
     boolean noDealer,
+    Optional<ChosenVersion> version,
     FirstPeople people,
     Listener stages,
     Listener details) {
@@ -52,6 +56,9 @@ public record RingCreation(
       RingMaking making =
           new RingMaking(here.home(), details::progress, Clock.systemUTC())
               .approvedBy(people.people(here));
+      if (version.isPresent()) {
+        making = making.startingAt(version.get().records());
+      }
       RingFolder made = (noDealer ? making.withoutDealer() : making).make(plan, main);
       ImportedCertificates.keep(made, identities);
       database.giveTo(made, here.listener());

@@ -60,7 +60,7 @@ class RingUpgradeTest {
     assertThat(Safeguards.unbound(ring)).containsExactly(jobs);
     assertThat(Safeguards.likelyOperator(ring)).contains("ada");
     assertThat(new RingUpgrade(Optional.empty(), false).settings(ring).changesNothing()).isTrue();
-    assertThat(RingUpgrade.outcome(ring))
+    assertThat(RingUpgrade.outcome(ring, 5))
         .contains("--operator PERSON", "--oidc-bind-key")
         .doesNotContain("all the protections");
     RingUpgrade upgrade = new RingUpgrade(Optional.of("bo"), true);
@@ -71,7 +71,8 @@ class RingUpgradeTest {
     assertThat(ring.policy().requester("operator").orElseThrow().person()).isEqualTo("bo");
     assertThat(Safeguards.likelyOperator(ring)).isEmpty();
     assertThat(upgrade.settings(ring).changesNothing()).isTrue();
-    assertThat(RingUpgrade.outcome(ring)).contains("all the protections");
+    assertThat(RingUpgrade.outcome(ring, 5)).contains("all the protections", "--record-version 6");
+    assertThat(RingUpgrade.outcome(ring, 6)).endsWith("all the protections of a new one");
     assertThatThrownBy(() -> new RingUpgrade(Optional.of("zed"), false).settings(ring))
         .hasMessageContaining("member list");
   }

@@ -31,6 +31,7 @@ class RingCreationTest {
             new DatabaseSettings(null, "", null),
             key,
             /* noDealer= */ false,
+            Optional.empty(),
             MACHINES,
             Listener.SILENT,
             Listener.SILENT)

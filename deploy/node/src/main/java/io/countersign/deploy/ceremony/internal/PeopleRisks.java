@@ -1,6 +1,7 @@
 package io.countersign.deploy.ceremony.internal;
 
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
@@ -40,12 +41,12 @@ public final class PeopleRisks {
     for (Plan.Seat requester : plan.seats(Role.REQUESTER)) {
       lines.add("IF THE MACHINE OF THE REQUESTER %s IS LOST".formatted(requester.name()));
       lines.add(
-          plan.v() >= PlanAccess.LATEST_PLAN
+          plan.v() >= ChosenVersion.V5.plan()
               ? "  nothing is signed until one of the people runs, and %d approve: countersign node replace %s --local --card CARD --connection %s.connection"
                   .formatted(QUORUM, requester.name(), plan.ring())
               : "  THE RING ENDS, unless that requester has a backup, or 'countersign ring upgrade' was run");
     }
-    if (selfApproval && plan.v() >= PlanAccess.LATEST_PLAN) {
+    if (selfApproval && plan.v() >= ChosenVersion.V5.plan()) {
       lines.add(
           "warning: with only %d people, each counts for their own %s. With four, nobody does"
               .formatted(

@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import java.util.ArrayList;
@@ -7,6 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -45,17 +47,26 @@ public record ConfigurationDiff(List<Change> changes) {
 
   /** Puts an upgrade first, if a record of version {@code to} is one. */
   public ConfigurationDiff withVersion(int from, int to) {
-    if (!Feature.DIRECT_UPGRADE.begins(from, to)) {
+    Optional<ChosenVersion> target = ChosenVersion.ofRecords(to);
+    if (to <= from || target.isEmpty()) {
       return this;
     }
     List<String> effects = new ArrayList<>();
-    effects.add("an administrator's card can propose a change");
-    effects.add("before a removal, those who remain must show that they suffice");
+    if (!Feature.SURVIVAL_PROOFS.in(from)) {
+      effects.add("an administrator's card can propose a change");
+      effects.add("before a removal, those who remain must show that they suffice");
+    }
+    if (Feature.SEEN_STATEMENTS.in(to)) {
+      effects.add("an approval states what its approver saw");
+      effects.add("a key can be limited to formats, and can demand comparison");
+    }
     if (!Feature.CONTINUITY_KEYS.in(from)) {
       effects.add("a refresh outdates stolen copies of devices");
       effects.add("a person can request in the console as any requester that is linked to them");
     }
-    String text = "upgrade the ring for good, so that releases before 0.5.0 cannot use it";
+    String text =
+        "upgrade the ring for good, so that releases before %s cannot use it"
+            .formatted(target.get().release());
     List<Change> all = new ArrayList<>(changes);
     all.add(0, new Change("change", "ring", List.of(), text, effects));
     return new ConfigurationDiff(all);

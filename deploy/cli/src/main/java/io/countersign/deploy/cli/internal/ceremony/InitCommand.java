@@ -6,10 +6,12 @@ import io.countersign.deploy.ceremony.internal.PeopleRisks;
 import io.countersign.deploy.ceremony.internal.SiteRisks;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.RecordVersionOption;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code countersign ring init}: writes the ring file of a ring at several sites. */
@@ -91,6 +94,8 @@ public final class InitCommand implements Callable<Integer> {
               + " against losses until 'countersign ring upgrade'.")
   private boolean olderClients;
 
+  @Mixin private RecordVersionOption version = new RecordVersionOption();
+
   @Option(
       names = {"-o", "--output"},
       paramLabel = "FILE",
@@ -128,6 +133,11 @@ public final class InitCommand implements Callable<Integer> {
           ExitCode.LOCAL,
           "release 0.4.0 cannot use a ring without a dealer: leave out --older-clients or --no-dealer");
     }
+    if (olderClients && version.chosen().isPresent()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "release 0.4.0 reads no record version after 4: leave out --older-clients or --record-version");
+    }
     askForTheRest();
     OutputFile target =
         OutputFile.of(
@@ -144,7 +154,9 @@ public final class InitCommand implements Callable<Integer> {
                 adminType,
                 bits.orElse(3072),
                 coordinators,
-                olderClients)
+                olderClients
+                    ? Optional.empty()
+                    : Optional.of(version.chosen().orElse(ChosenVersion.DEFAULT)))
             .write(target, Clock.systemUTC());
     new SiteRisks(plan).lines().forEach(Console::say);
     PeopleRisks.lines(plan).forEach(Console::say);

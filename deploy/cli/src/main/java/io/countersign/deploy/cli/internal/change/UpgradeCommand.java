@@ -3,7 +3,9 @@ package io.countersign.deploy.cli.internal.change;
 import io.countersign.admin.internal.change.RecordReaders;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.change.RingUpgrade;
+import io.countersign.deploy.cli.internal.options.RecordVersionOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -12,7 +14,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign ring upgrade}: moves a ring to the latest version of records. */
+/** {@code countersign ring upgrade}: moves a ring to a newer version of records. */
 @Command(
     name = "upgrade",
     description = {
@@ -25,6 +27,7 @@ import picocli.CommandLine.Option;
 public final class UpgradeCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private ChangeOptions change = new ChangeOptions();
+  @Mixin private RecordVersionOption version = new RecordVersionOption();
 
   @Option(
       names = "--confirm",
@@ -49,7 +52,9 @@ public final class UpgradeCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     try (RingUpdater updater = change.open(options)) {
       RecordReaders.of(updater.session(), updater.folder()).confirm(updater.ring(), confirm);
-      return options.report(new RingUpgrade(operator, bindKey).apply(updater));
+      return options.report(
+          new RingUpgrade(operator, bindKey)
+              .apply(updater, version.chosen().orElse(ChosenVersion.DEFAULT)));
     }
   }
 }

@@ -4,6 +4,7 @@ import io.countersign.admin.internal.ring.RingCreation;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.RecordVersionOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.local.RingPlan;
@@ -90,13 +91,18 @@ public final class NewRingOptions {
   @Mixin private DatabaseOptions database = new DatabaseOptions();
 
   RingCreation creation(
-      RingOptions options, KeySourceOptions keys, PeopleOptions people, Stages stages) {
+      RingOptions options,
+      KeySourceOptions keys,
+      PeopleOptions people,
+      RecordVersionOption version,
+      Stages stages) {
     return new RingCreation(
         options.parties(),
         () -> plan(options.ring()),
         database.settings(),
         keys.imported(),
         keys.noDealer(),
+        version.chosen(),
         people.settings(),
         stages::begin,
         stages::detail);

@@ -4,6 +4,7 @@ import io.countersign.admin.internal.ring.RingCreation;
 import io.countersign.admin.internal.ring.RingWarnings;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.RecordVersionOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
@@ -31,6 +32,7 @@ final class RingCreateCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private NewRingOptions shape = new NewRingOptions();
   @Mixin private KeySourceOptions keys = new KeySourceOptions();
+  @Mixin private RecordVersionOption version = new RecordVersionOption();
   @Mixin private PeopleOptions people = new PeopleOptions();
 
   @Option(
@@ -41,7 +43,8 @@ final class RingCreateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     RingFolder ring = options.folder();
-    RingCreation creation = shape.creation(options, keys, people, new Stages(/* verbose= */ true));
+    RingCreation creation =
+        shape.creation(options, keys, people, version, new Stages(/* verbose= */ true));
     if (ifMissing && !creation.runIfMissing()) {
       return report(ring, "already exists");
     }

@@ -16,6 +16,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.RecordVersionOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -68,6 +69,7 @@ public final class UpCommand implements Callable<Integer> {
           "--erase-after",
           "--split",
           "--coordinators",
+          "--record-version",
           "--people");
 
   @SuppressWarnings("NullAway.Init") // Picocli injects it.
@@ -77,6 +79,7 @@ public final class UpCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private NewRingOptions shape = new NewRingOptions();
   @Mixin private KeySourceOptions keys = new KeySourceOptions();
+  @Mixin private RecordVersionOption version = new RecordVersionOption();
   @Mixin private PeopleOptions people = new PeopleOptions();
 
   @Mixin private CompilerOptions compiling = new CompilerOptions();
@@ -118,7 +121,7 @@ public final class UpCommand implements Callable<Integer> {
 
   private int run(Stages stages) throws IOException, InterruptedException {
     RingFolder ring = options.folder();
-    boolean created = shape.creation(options, keys, people, stages).runIfMissing();
+    boolean created = shape.creation(options, keys, people, version, stages).runIfMissing();
     if (!created) {
       ignored(options.ring(), spec.commandLine().getParseResult()).ifPresent(Console::say);
     }
@@ -231,7 +234,10 @@ public final class UpCommand implements Callable<Integer> {
             + String.join(", ", ignored)
             + are
             + " only for a new ring"
-            + (ofGuards ? "; 'countersign device guard' changes the guards of this one" : ""));
+            + (ofGuards ? "; 'countersign device guard' changes the guards of this one" : "")
+            + (ignored.contains("--record-version")
+                ? "; 'countersign ring upgrade' takes --record-version for this one"
+                : ""));
   }
 
   private boolean start(LocalRing local) throws IOException, InterruptedException {

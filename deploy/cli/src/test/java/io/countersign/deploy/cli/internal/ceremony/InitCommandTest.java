@@ -84,6 +84,17 @@ class InitCommandTest {
   }
 
   @Test
+  void anOptionChoosesTheRecordVersion() throws Exception {
+    assertThat(init(WHOLE + " --record-version 5").v()).isEqualTo(3);
+    Plan plan = init(WHOLE + " --force --record-version 6");
+    assertThat(plan.v()).isEqualTo(4);
+    assertThat(plan.rehearsed("cd".repeat(16)).v()).isEqualTo(4);
+    assertThatThrownBy(() -> init(WHOLE + " --record-version 7")).hasMessageContaining("give 6");
+    assertThatThrownBy(() -> init(WHOLE + " --record-version 6 --older-clients"))
+        .hasMessageContaining("leave out --older-clients or --record-version");
+  }
+
+  @Test
   void preparesAnApproversNodeWhereThePortsLeaveRoom() throws Exception {
     Plan plan = init(WHOLE);
     assertThat(plan.seats(Role.AGENTS))
