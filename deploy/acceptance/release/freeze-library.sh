@@ -1,8 +1,8 @@
 # shellcheck shell=bash disable=SC2034 # The variables are for the scripts.
 # The library of the scripts freeze-VERSION.sh, which set $version first. Their ring is named team, and has the approvers' node quay.
 archive=$(realpath -m "${1:?name the archive to write}")
-# shellcheck source=deploy/acceptance/lib.sh
-. "$(dirname "$0")/../lib.sh"
+# shellcheck source=deploy/acceptance/scenarios/library.sh
+. "$(dirname "$0")/../scenarios/library.sh"
 release=$(realpath "${RELEASES:?name the folder with the checkouts of the releases}/${version:?}")
 countersign=$release/deploy/bin/countersign
 team=$COUNTERSIGN_HOME/rings/team
@@ -11,6 +11,14 @@ umask 077
 mkdir -p "$work/files"
 cd "$work/files"
 
+# Runs the release's commands in one JVM from now on, as a scenario does.
+share_one_process() {
+  ln -s files "$work/step"
+  cd "$work/step" || return
+  LAUNCHER=$countersign
+  start_command_server
+  countersign=$CS
+}
 # exits STATUS ARGUMENT...: the release's command exits so. Its output is in $work/said.
 exits() {
   local got=0
