@@ -9,7 +9,6 @@ import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.wire.Refusal;
-import java.security.PublicKey;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -56,12 +55,16 @@ record BuildCheck(
     if (files.isEmpty()) {
       return Optional.empty();
     }
-    PublicKey key =
-        verified.ring().key(verified.signed().request().key()).orElseThrow().verificationKey();
+    Ring.KeySet key = verified.ring().key(verified.signed().request().key()).orElseThrow();
     Builds.Finding found =
         builds.look(
             new Builds.Question(
-                verified.agent().name(), verified.signed().id(), key, files, verified.now()));
+                verified.agent().name(),
+                verified.signed().id(),
+                key.verificationKey(),
+                verified.ring().added(key),
+                files,
+                verified.now()));
     return switch (found.state()) {
       case MATCHES -> Optional.empty();
       case COMPARING -> Optional.of(Refusal.busy(found.detail(), RETRY_MILLIS));

@@ -17,7 +17,13 @@ public interface Builds {
   record Wanted(SigningRequest request, Optional<Octets> content) {}
 
   /** The files of a verified request, which one machine is to approve. */
-  record Question(String agent, Octets request, PublicKey key, List<Wanted> files, Instant now) {}
+  record Question(
+      String agent,
+      Octets request,
+      PublicKey key,
+      Instant keyAdded,
+      List<Wanted> files,
+      Instant now) {}
 
   enum State {
     MATCHES,

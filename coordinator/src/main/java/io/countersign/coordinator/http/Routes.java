@@ -286,6 +286,10 @@ final class Routes {
         () ->
             concat(
                 pathPrefix("inbox", () -> inbox.routes(request, Optional.of(card))),
+                openPgp.read(
+                    () -> {
+                      String unused = calls.caller(request, Optional.empty());
+                    }),
                 path(
                     segment("records").slash(segment()),
                     sequence -> onCardGet(request, () -> records.showToCard(sequence))),

@@ -12,8 +12,10 @@ import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.client.internal.formats.Formats;
+import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.formats.PublicKeys;
 import io.countersign.client.internal.formats.SigningInputs;
+import io.countersign.client.internal.formats.SubjectCheck;
 import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.client.internal.pkcs11.RpcParts;
@@ -108,8 +110,11 @@ final class SignatureFiles {
                 content -> {
                   SigningInputs.describe(content);
                   Review.of(Scene.RING, Scene.REQUEST.request(), Octets.of(content), true).lines();
-                  SigningInputs.formatOf(
-                      Scene.REQUEST.request(), Optional.of(Octets.of(content)), document);
+                  SubjectCheck.ofCopy(
+                      Scene.REQUEST.request(),
+                      KeyFacts.of(Scene.RING, Scene.RING.swa(), Optional.empty()),
+                      Optional.of(Octets.of(content)),
+                      document);
                 },
                 prepared.stream()
                     .filter(one -> one.toBeSigned().content().isPresent())

@@ -46,6 +46,8 @@ public final class Inbox {
 
   private record Requests(List<RequestView> requests) {}
 
+  private record StoredCertificate(Octets certificate) {}
+
   private record Questions(List<Question> questions) {}
 
   public Inbox(ApiClient api, Ring ring, Card card) {
@@ -174,6 +176,12 @@ public final class Inbox {
   /** Returns the text with this SHA-256 that a record names, if the coordinator has it. */
   public Optional<Octets> attachment(String sha256) throws InterruptedException {
     return find(Attachments.PATH + "/" + sha256).map(body -> Attachments.verified(sha256, body));
+  }
+
+  /** Returns a key's OpenPGP certificate, unchecked, if the coordinator has one. */
+  public Optional<Octets> openPgpCertificate(String key) throws InterruptedException {
+    return find("/v1/keys/" + key + "/openpgp")
+        .map(body -> read(body, StoredCertificate.class).certificate());
   }
 
   private Optional<byte[]> find(String target) throws InterruptedException {

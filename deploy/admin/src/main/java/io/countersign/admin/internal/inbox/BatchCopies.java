@@ -4,10 +4,13 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.deploy.review.internal.CopyComparison.Verdict;
 import io.countersign.deploy.review.internal.FileClaim;
+import io.countersign.deploy.review.internal.MandateReview;
 import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
@@ -18,7 +21,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -28,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The comparison of the entries of a batch with the files of the same names below a directory. */
@@ -37,23 +38,18 @@ final class BatchCopies {
 
   private static final int MOST_NAMED = 20;
 
-  /** Their signed bytes may be in the list, but do not show what the package holds. */
-  private static final Set<String> PACKAGES = Set.of("rpm", "authenticode");
-
-  /** An RPM header, or a set of attributes with the type SpcIndirectData, whatever is stated. */
-  private static final Pattern PACKAGE_BYTES = Pattern.compile("8eade801|31.*2b060104018237020104");
-
   private record Compared(Path copy, CopyComparison result) {}
 
   private BatchCopies() {}
 
   /**
-   * Returns the matches by slot. Only an entry whose content is on the sheet may have no file.
+   * Returns the matches by slot. Only an entry whose whole meaning is on the sheet may have no
+   * file.
    *
    * @throws AdminException that names the files which are missing or differ
    */
-  static Map<Integer, CopyComparison> confirm(Mandate batch, PublicKey key, Path directory)
-      throws IOException {
+  static Map<Integer, CopyComparison> confirm(
+      Ring ring, Mandate batch, KeyFacts key, Path directory) throws IOException {
     Map<String, Set<Path>> files = files(directory);
     List<Batch.Entry> entries = ((Batch) batch.terms()).entries();
     Map<Integer, CopyComparison> confirmed = new HashMap<>();
@@ -66,8 +62,6 @@ final class BatchCopies {
       Compared same = found.get(Verdict.MATCHES);
       Compared other = found.get(Verdict.DIFFERS);
       Compared unclear = found.get(Verdict.UNKNOWN);
-      boolean needed =
-          content.isEmpty() || isPackage(entry, content.get()) || FileClaim.needsCopy(entry);
       if (same != null) {
         confirmed.put(slot, same.result());
       } else if (other != null) {
@@ -77,9 +71,9 @@ final class BatchCopies {
                     SafeText.line(other.copy().toString()),
                     label(slot, entry),
                     other.result().because()));
-      } else if (needed && unclear != null) {
+      } else if (unclear != null) {
         unknown.add("%s (%s)".formatted(label(slot, entry), unclear.result().detail()));
-      } else if (needed) {
+      } else if (FileClaim.needsCopy(entry) || !MandateReview.isShown(ring, batch, slot)) {
         wrong.add(
             "the batch has %s, and %s has no such file".formatted(label(slot, entry), directory));
       }
@@ -98,7 +92,7 @@ final class BatchCopies {
 
   /** Compares the files of an entry's name, until one matches without a warning. */
   private static Map<Verdict, Compared> compare(
-      SigningRequest entry, PublicKey key, Optional<Octets> content, Map<String, Set<Path>> files)
+      SigningRequest entry, KeyFacts key, Optional<Octets> content, Map<String, Set<Path>> files)
       throws IOException {
     Set<Path> copies = new LinkedHashSet<>(files.getOrDefault(NamedFile.nameOf(entry), Set.of()));
     if (entry.subject() == null) {
@@ -113,11 +107,6 @@ final class BatchCopies {
       }
     }
     return found;
-  }
-
-  private static boolean isPackage(SigningRequest entry, Octets content) {
-    return PACKAGE_BYTES.matcher(content.hex()).lookingAt()
-        || NamedFile.of(entry).map(NamedFile::format).filter(PACKAGES::contains).isPresent();
   }
 
   private static String some(List<String> problems) {

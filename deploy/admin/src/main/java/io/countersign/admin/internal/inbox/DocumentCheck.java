@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.InputFile;
+import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.deploy.review.internal.CrlReview;
@@ -13,6 +14,7 @@ import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
@@ -21,7 +23,6 @@ import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.PublicKey;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -150,12 +151,17 @@ public final class DocumentCheck {
     return match;
   }
 
-  private static PublicKey keyOf(Approver person, SigningRequest asked) {
-    return person
-        .ring()
-        .key(asked.key())
-        .orElseThrow(() -> new AdminException(Reason.REFUSED, "the ring has no key " + asked.key()))
-        .verificationKey();
+  private static KeyFacts keyOf(Approver person, SigningRequest asked) throws InterruptedException {
+    Ring.KeySet key =
+        person
+            .ring()
+            .key(asked.key())
+            .orElseThrow(
+                () -> new AdminException(Reason.REFUSED, "the ring has no key " + asked.key()));
+    return KeyFacts.of(
+        person.ring(),
+        key,
+        key.record().imported() ? person.inbox().openPgpCertificate(key.name()) : Optional.empty());
   }
 
   /**
@@ -185,7 +191,8 @@ public final class DocumentCheck {
       Mandate mandate = mandate(asked, content.get());
       Map<Integer, CopyComparison> confirmed =
           copies
-              ? BatchCopies.confirm(mandate, keyOf(person, request), Path.of(document))
+              ? BatchCopies.confirm(
+                  person.ring(), mandate, keyOf(person, request), Path.of(document))
               : Map.of();
       return MandateReview.of(person.ring(), mandate, confirmed, full);
     }

@@ -7,6 +7,7 @@ import io.countersign.client.FileFormat;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.FormatSigning;
+import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.deploy.review.internal.MandateReview;
 import io.countersign.deploy.review.internal.Review;
@@ -35,6 +36,7 @@ class MandateSheetTest {
       new TestMandates(MADE, Instant.parse("2030-01-02T03:00:00Z"));
   private static final PublicKey KEY =
       MADE.ring().key(TestRing.MAIN).orElseThrow().verificationKey();
+  private static final KeyFacts FACTS = KeyFacts.of(KEY, Instant.EPOCH);
 
   @Test
   void aGrantSaysWhoWhatHowOftenAndUntilWhen() {
@@ -49,7 +51,7 @@ class MandateSheetTest {
   }
 
   @Test
-  void aLongBatchIsCutButWarnsOfEveryEntryAndNoContentImitatesOne() {
+  void onlyMatchedEntriesAreCutAndNoContentImitatesOne() {
     List<Batch.Entry> entries =
         new ArrayList<>(IntStream.range(0, 21).mapToObj(i -> TestMandates.entry("f" + i)).toList());
     Octets text = TestMandates.content("23. forged\u001b[2J");
@@ -58,20 +60,18 @@ class MandateSheetTest {
             "last", "document", entries.get(0).alg(), text.length(), text.sha256().hex(), text));
     Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(entries));
 
-    Review cut =
-        MandateReview.of(
-            MADE.ring(),
-            batch,
-            Map.of(0, new CopyComparison(CopyComparison.Verdict.MATCHES, "raw", "", List.of())),
-            false);
+    CopyComparison match = new CopyComparison(CopyComparison.Verdict.MATCHES, "raw", "", List.of());
+    Review cut = MandateReview.of(MADE.ring(), batch, Map.of(0, match, 1, match), false);
     Review full = MandateReview.of(MADE.ring(), batch, Map.of(), true);
 
     assertThat(cut.cut()).isTrue();
     assertThat(cut.body())
-        .contains("20. f19", "    matches your copy", "... and 2 more")
-        .doesNotContain("22. last");
-    assertThat(cut.warnings().get(0)).startsWith("20 of the documents");
-    assertThat(cut.warnings().get(1)).startsWith("entry 22: the text has control");
+        .containsSubsequence(
+            "3. f2", "22. last", "1. f0", "    matches your copy", "... and 1 more")
+        .doesNotContain("2. f1");
+    assertThat(cut.warnings().get(0)).startsWith("19 of the documents");
+    assertThat(cut.warnings().get(1)).startsWith("you have no copy of 1 ");
+    assertThat(cut.warnings().get(2)).startsWith("entry 22: the text has control");
     assertThat(full.cut()).isFalse();
     assertThat(full.body()).contains("22. last", "  | 23. forged<U+001B>[2J");
     assertThat(full.lines()).allMatch(line -> line.length() <= 80);
@@ -99,13 +99,13 @@ class MandateSheetTest {
   void everyEntryMustMatchAFileBelowTheDirectory(@TempDir Path folder) throws IOException {
     Mandate batch = MAKE.batch("a", "b");
     Files.writeString(folder.resolve("a"), "a");
-    assertThatThrownBy(() -> BatchCopies.confirm(batch, KEY, folder))
+    assertThatThrownBy(() -> BatchCopies.confirm(MADE.ring(), batch, FACTS, folder))
         .hasMessageContaining("entry 2, b, and");
     Files.writeString(folder.resolve("b"), "c");
-    assertThatThrownBy(() -> BatchCopies.confirm(batch, KEY, folder))
+    assertThatThrownBy(() -> BatchCopies.confirm(MADE.ring(), batch, FACTS, folder))
         .hasMessageContaining("is not the document of entry 2");
     Files.writeString(Files.createDirectory(folder.resolve("sub")).resolve("b"), "b");
-    assertThat(BatchCopies.confirm(batch, KEY, folder)).containsOnlyKeys(0, 1);
+    assertThat(BatchCopies.confirm(MADE.ring(), batch, FACTS, folder)).containsOnlyKeys(0, 1);
   }
 
   @Test
@@ -129,9 +129,9 @@ class MandateSheetTest {
     }
     Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(entries));
 
-    assertThat(BatchCopies.confirm(batch, KEY, folder)).hasSize(4);
+    assertThat(BatchCopies.confirm(MADE.ring(), batch, FACTS, folder)).hasSize(4);
     Files.writeString(file, "Release");
-    assertThatThrownBy(() -> BatchCopies.confirm(batch, KEY, folder))
+    assertThatThrownBy(() -> BatchCopies.confirm(MADE.ring(), batch, FACTS, folder))
         .hasMessageContaining("is not the document of entry 1");
   }
 
@@ -154,7 +154,8 @@ class MandateSheetTest {
     Files.writeString(folder.resolve("b"), "b");
     Files.writeString(folder.resolve("c"), "x");
 
-    assertThatThrownBy(() -> BatchCopies.confirm(MAKE.batch("a", "b", "c", "d"), KEY, folder))
+    assertThatThrownBy(
+            () -> BatchCopies.confirm(MADE.ring(), MAKE.batch("a", "b", "c", "d"), FACTS, folder))
         .hasMessageContainingAll("entry 1, a", "entry 3, c", "entry 4, d")
         .hasMessageNotContaining("entry 2");
   }
@@ -178,7 +179,7 @@ class MandateSheetTest {
             "1. app",
             "    file, as stated: 9 bytes, format authenticode",
             "    SHA-256 " + "0".repeat(64));
-    assertThatThrownBy(() -> BatchCopies.confirm(batch, KEY, folder))
+    assertThatThrownBy(() -> BatchCopies.confirm(MADE.ring(), batch, FACTS, folder))
         .hasMessageContaining("has no such file");
   }
 
@@ -195,13 +196,13 @@ class MandateSheetTest {
               bytes.sha256().hex(),
               bytes);
       Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(List.of(entry)));
-      assertThatThrownBy(() -> BatchCopies.confirm(batch, KEY, folder))
+      assertThatThrownBy(() -> BatchCopies.confirm(MADE.ring(), batch, FACTS, folder))
           .hasMessageContaining("has no such file");
     }
   }
 
   private static Mandate stating(String format, long size) {
-    Batch.Entry plain = TestMandates.entry("a");
+    Batch.Entry plain = TestMandates.entry("\0");
     FileSubject subject = new FileSubject("app", size, "0".repeat(64), format, Map.of());
     return MAKE.of(
         Batch.PURPOSE,
@@ -213,7 +214,7 @@ class MandateSheetTest {
                     plain.alg(),
                     plain.size(),
                     plain.digest(),
-                    TestMandates.content("a"),
+                    TestMandates.content("\0"),
                     subject))));
   }
 

@@ -2,7 +2,6 @@ package io.countersign.client.internal.authenticode;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
-import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.client.internal.cms.SignedDataWriter;
@@ -12,7 +11,6 @@ import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.format.WithEvidence;
-import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -41,9 +39,6 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
   private static final String DIGEST = "digest";
   private static final Pattern PLAIN_LINE = Pattern.compile("[^\\p{C}\\p{Zl}\\p{Zp}]{1,100}");
 
-  /** A batch of a ring without subjects has the description nowhere but in the entry's name. */
-  private static final Pattern NAMED = Pattern.compile(" \\(Authenticode: (.+)\\)\\z");
-
   @Override
   public String name() {
     return "authenticode";
@@ -62,6 +57,11 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
   @Override
   public Set<String> parameters() {
     return Set.of(FormatOptions.CERTIFICATE, FormatOptions.TIMESTAMP_URL, DESCRIPTION, ADD);
+  }
+
+  @Override
+  public Set<String> choices() {
+    return Set.of(DESCRIPTION);
   }
 
   @Override
@@ -239,24 +239,23 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
                         .orElse("no description")));
   }
 
-  @Override
-  public boolean isFor(byte[] signingInput, Path document) throws IOException {
+  private static boolean isFor(byte[] signingInput, Path document) throws IOException {
     Optional<Spc.Attributes> signed = Spc.Attributes.parse(signingInput);
     return signed.isPresent()
         && attributesOf(document, signed.get().hash(), signed.get().description()).equals(signed);
   }
 
   @Override
-  public boolean isFor(SigningRequest request, Path document) throws IOException {
-    String hash = request.algorithm().hashAlgorithm();
-    Optional<String> description =
-        NAMED.matcher(request.name()).results().findFirst().map(name -> name.group(1));
-    Optional<Spc.Attributes> own = attributesOf(document, hash, description);
-    if (own.isEmpty()) {
-      return false;
+  public Optional<Map<String, String>> choicesIn(Terms named) throws IOException {
+    if (named.algorithm().isPss() || !(named.key() instanceof RSAPublicKey)) {
+      return Optional.empty();
     }
-    byte[] signed = own.get().encoded();
-    return request.matches(signed.length, DocumentDigests.hash(hash, signed));
+    return named.enclosed().isEmpty()
+        ? Optional.of(named.parameters())
+        : Spc.Attributes.parse(named.bytes())
+            .map(
+                signed ->
+                    signed.description().map(text -> Map.of(DESCRIPTION, text)).orElse(Map.of()));
   }
 
   private static Optional<Spc.Attributes> attributesOf(

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Date;
 import java.util.List;
@@ -71,6 +72,16 @@ public final class CmsFormat implements FromDigest, WithEvidence, RebuiltInput {
   @Override
   public Set<String> parameters() {
     return Set.of(FormatOptions.CERTIFICATE, FormatOptions.TIMESTAMP_URL, PEM, NO_ATTRIBUTES);
+  }
+
+  @Override
+  public Set<String> choices() {
+    return Set.of(Terms.TIME, FormatOptions.CERTIFICATE, "attributes");
+  }
+
+  @Override
+  public boolean needsCopyIfLarge(Map<String, String> stated) {
+    return false;
   }
 
   @Override
@@ -217,7 +228,11 @@ public final class CmsFormat implements FromDigest, WithEvidence, RebuiltInput {
   @Override
   public boolean covers(SignedBytes one, Optional<Path> document, Path signature)
       throws IOException {
-    return document.isPresent() && isFor(one.input().toByteArray(), document.get());
+    Optional<Octets> digest = messageDigest(one.input().toByteArray());
+    return document.isPresent()
+        && digest.isPresent()
+        && DocumentDigests.hash("SHA-" + digest.get().length() * Byte.SIZE, document.get())
+            .equals(digest.get());
   }
 
   @Override
@@ -226,19 +241,32 @@ public final class CmsFormat implements FromDigest, WithEvidence, RebuiltInput {
   }
 
   @Override
-  public boolean isFor(byte[] signingInput, Path document) throws IOException {
-    Optional<Octets> digest = messageDigest(signingInput);
-    return digest.isPresent()
-        && DocumentDigests.hash("SHA-" + digest.get().length() * Byte.SIZE, document)
-            .equals(digest.get());
+  public Optional<Map<String, String>> choicesIn(Terms named) throws IOException {
+    Optional<Octets> digest = messageDigest(named.bytes());
+    if (digest.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<Map<String, String>> stated = statedIn(named.bytes());
+    if (stated.isEmpty()
+        || !Arrays.equals(attributes(digest.get(), named.with(stated.get())), named.bytes())) {
+      throw new Terms.Unusable(
+          "the request has other CMS attributes than Countersign makes, so its bytes cannot be rebuilt from a file");
+    }
+    return stated;
   }
 
-  /** Returns true for signed attributes of plain data that this format did not make. */
-  public static boolean isOfAnotherTool(byte[] signingInput) {
-    return messageDigest(signingInput).isPresent()
-        && new AttributeTable(ASN1Set.getInstance(signingInput))
-                .get(PKCSObjectIdentifiers.id_aa_signingCertificateV2)
-            == null;
+  private static Optional<Map<String, String>> statedIn(byte[] signingInput) {
+    try {
+      AttributeTable table = new AttributeTable(ASN1Set.getInstance(signingInput));
+      Time time = Time.getInstance(only(table, CMSAttributes.signingTime).orElseThrow());
+      SigningCertificateV2 signer =
+          SigningCertificateV2.getInstance(
+              only(table, PKCSObjectIdentifiers.id_aa_signingCertificateV2).orElseThrow());
+      return Optional.of(
+          stated(time.getDate().toInstant(), Octets.of(signer.getCerts()[0].getCertHash())));
+    } catch (RuntimeException otherAttributes) {
+      return Optional.empty();
+    }
   }
 
   /** Returns the one SHA-2 digest in signed attributes that are for plain data. */

@@ -3,6 +3,8 @@ package io.countersign.client.internal.format;
 import io.countersign.deploy.config.internal.TextFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Optional;
 
 /** Reads bytes that may be text as an editor saved it. */
 public final class FormatText {
@@ -15,5 +17,13 @@ public final class FormatText {
     } catch (IOException notText) {
       return "";
     }
+  }
+
+  /** Returns the bytes as text, if they are UTF-8 without a zero byte. */
+  public static Optional<String> plain(byte[] bytes) {
+    String text = new String(bytes, StandardCharsets.UTF_8);
+    return text.indexOf('\0') < 0 && Arrays.equals(text.getBytes(StandardCharsets.UTF_8), bytes)
+        ? Optional.of(text)
+        : Optional.empty();
   }
 }

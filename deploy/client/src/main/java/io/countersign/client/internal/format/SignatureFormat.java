@@ -2,7 +2,6 @@ package io.countersign.client.internal.format;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.Prepared;
-import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -111,16 +110,47 @@ public interface SignatureFormat {
   Optional<List<String>> describe(byte[] signingInput);
 
   /**
-   * Returns true if a signing input that {@link #describe} accepts was made for the document. Both
-   * overloads are for requests without a subject.
+   * Returns true if the description of these bytes has all of the signed file, and no mere hash.
    */
-  boolean isFor(byte[] signingInput, Path document) throws IOException;
+  default boolean showsFile(byte[] signingInput) {
+    return false;
+  }
 
   /**
-   * Returns true if a request that encloses nothing is for the document in this format. It is for
-   * formats whose signing input holds the whole document, and may be too large to enclose.
+   * Returns the parameters of a subject that the requester chooses. The rest come from the file.
    */
-  default boolean isFor(SigningRequest request, Path document) throws IOException {
+  default Set<String> choices() {
+    return Set.of();
+  }
+
+  /**
+   * Reads the {@link #choices} of a request without a subject, so that {@link #derive} can rebuild
+   * its bytes. Returns nothing if the request cannot be in this format.
+   *
+   * @param named has the parameters that the request's name states
+   * @throws Terms.Unusable if the enclosed bytes are of this format's kind, but not of its making
+   */
+  default Optional<Map<String, String>> choicesIn(Terms named) throws IOException {
+    return named.enclosed().isEmpty() || describe(named.bytes()).isPresent()
+        ? Optional.of(named.parameters())
+        : Optional.empty();
+  }
+
+  /** Returns why no copy confirms the choices with which {@link #derive} made a request's bytes. */
+  default Optional<String> objection(Terms terms) {
+    return Optional.empty();
+  }
+
+  /** Returns true if the signed bytes name the key by its OpenPGP fingerprint. */
+  default boolean isOpenPgp() {
     return false;
+  }
+
+  /**
+   * Returns false if a file over 1 MiB can be approved without a copy, as scripts for earlier
+   * releases do.
+   */
+  default boolean needsCopyIfLarge(Map<String, String> stated) {
+    return true;
   }
 }

@@ -22,6 +22,9 @@ public record Terms(
   /** The parameter for the signing time. */
   public static final String TIME = "time";
 
+  /** The parameter for the key's OpenPGP fingerprint. */
+  public static final String FINGERPRINT = "fingerprint";
+
   /** The format makes no bytes under these terms, so a file is neither confirmed nor ruled out. */
   public static final class Unusable extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -33,6 +36,16 @@ public record Terms(
 
   public Terms {
     parameters = Map.copyOf(parameters);
+  }
+
+  /** Returns a copy with other parameters. */
+  public Terms with(Map<String, String> other) {
+    return new Terms(key, algorithm, other, enclosed);
+  }
+
+  /** Returns the enclosed bytes, or none. */
+  public byte[] bytes() {
+    return enclosed.orElse(Octets.EMPTY).toByteArray();
   }
 
   public Optional<String> parameter(String name) {

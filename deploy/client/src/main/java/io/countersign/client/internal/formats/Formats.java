@@ -15,6 +15,7 @@ import io.countersign.client.internal.sigstore.SigstoreFormat;
 import io.countersign.client.internal.ssh.SshSigFormat;
 import io.countersign.client.internal.timestamp.TimeStampFormat;
 import java.util.List;
+import java.util.Optional;
 
 /** The signature formats that this build knows. */
 public final class Formats {
@@ -40,5 +41,9 @@ public final class Formats {
 
   public static List<SignatureFormat> all() {
     return ALL;
+  }
+
+  public static Optional<SignatureFormat> named(String name) {
+    return ALL.stream().filter(format -> format.name().equals(name)).findFirst();
   }
 }

@@ -9,21 +9,29 @@ import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
- * The result of checking a file against a request's subject, which is the requester's claim. The
- * file's name is never confirmed.
+ * The verdict on a file and a request, for approvers, rebuilders and {@code verify}. A file is
+ * confirmed only if every signed byte was made again, from the file, the key and a few short
+ * values. The file's name is never confirmed.
  *
  * @param detail a printable clause in which "it" is the file
+ * @param format the format in which {@link #ofCopy} rebuilt the bytes, or empty
+ * @param choices the values in those bytes that the requester chose
  */
-public record SubjectCheck(Verdict verdict, String detail) {
+public record SubjectCheck(
+    Verdict verdict, String detail, String format, Map<String, String> choices) {
   private static final String SHA256 = "SHA-256";
 
   public enum Verdict {
@@ -39,7 +47,82 @@ public record SubjectCheck(Verdict verdict, String detail) {
     UNKNOWN
   }
 
+  public SubjectCheck(Verdict verdict, String detail) {
+    this(verdict, detail, "", Map.of());
+  }
+
   /**
+   * Checks a copy before an approval: rebuilds the bytes of a request with or without a subject,
+   * and checks the requester's choices against the key.
+   */
+  public static SubjectCheck ofCopy(
+      SigningRequest request, KeyFacts key, Optional<Octets> content, Path copy)
+      throws IOException {
+    FileSubject subject = request.subject();
+    Terms stated =
+        new Terms(
+            key.publicKey(),
+            request.algorithm(),
+            NamedFile.of(request).map(NamedFile::parameters).orElse(Map.of()),
+            content);
+    if (subject == null) {
+      return withoutSubject(request, key, stated, copy);
+    }
+    SubjectCheck found = of(request, key.publicKey(), content, copy);
+    if (found.verdict != Verdict.CONFIRMED && found.verdict != Verdict.SAME_CONTENT) {
+      return found;
+    }
+    return Formats.named(subject.format())
+        .map(format -> found.checking(format, key, stated))
+        .orElseGet(
+            () -> new SubjectCheck(found.verdict, found.detail, RawSubject.FORMAT, Map.of()));
+  }
+
+  /** Tries each format. A format or a value in the request's name rules out all others. */
+  private static SubjectCheck withoutSubject(
+      SigningRequest request, KeyFacts key, Terms named, Path copy) throws IOException {
+    String only = NamedFile.of(request).map(NamedFile::format).orElse("");
+    for (SignatureFormat format : Formats.named(only).map(List::of).orElse(Formats.all())) {
+      Optional<Terms> terms;
+      try {
+        terms =
+            format
+                .choicesIn(named)
+                .filter(read -> read.entrySet().containsAll(named.parameters().entrySet()))
+                .map(named::with);
+      } catch (Terms.Unusable | FormatException e) {
+        return new SubjectCheck(Verdict.UNKNOWN, String.valueOf(e.getMessage()));
+      }
+      if (terms.isPresent() && rebuilds(format, terms.get(), copy, request)) {
+        return new SubjectCheck(Verdict.CONFIRMED, "it gives the signed bytes")
+            .checking(format, key, terms.get());
+      }
+    }
+    return new SubjectCheck(Verdict.DIFFERS, "the signed bytes were not made from it");
+  }
+
+  private static boolean rebuilds(
+      SignatureFormat format, Terms terms, Path copy, SigningRequest request) throws IOException {
+    try {
+      return isAskedFor(format.derive(copy, terms), request);
+    } catch (Terms.Unusable | FormatException otherFormat) {
+      return false;
+    }
+  }
+
+  private SubjectCheck checking(SignatureFormat used, KeyFacts key, Terms terms) {
+    Map<String, String> chosen = new TreeMap<>(terms.parameters());
+    chosen.keySet().retainAll(used.choices());
+    return key.objection(chosen)
+        .or(() -> used.objection(terms))
+        .map(why -> new SubjectCheck(Verdict.FALSE_CLAIM, why))
+        .orElseGet(() -> new SubjectCheck(verdict, detail, used.name(), chosen));
+  }
+
+  /**
+   * Checks a file against a request's subject, and takes the requester's choices as they are
+   * stated.
+   *
    * @param request a request, or an entry of a batch
    * @param content what it encloses
    */
@@ -56,7 +139,7 @@ public record SubjectCheck(Verdict verdict, String detail) {
             request, subject, DocumentDigests.read(in, RawSubject.hashes(request.algorithm())));
       }
     }
-    Optional<SignatureFormat> format = format(subject.format());
+    Optional<SignatureFormat> format = Formats.named(subject.format());
     if (format.isEmpty()) {
       return new SubjectCheck(
           Verdict.UNKNOWN, "this installation does not know the format " + subject.format());
@@ -96,10 +179,6 @@ public record SubjectCheck(Verdict verdict, String detail) {
         subject.parameters().isEmpty(),
         isNamed(subject, file),
         /* everyByte= */ true);
-  }
-
-  private static Optional<SignatureFormat> format(String name) {
-    return Formats.all().stream().filter(format -> format.name().equals(name)).findFirst();
   }
 
   private static boolean isAskedFor(Derived own, SigningRequest request) {

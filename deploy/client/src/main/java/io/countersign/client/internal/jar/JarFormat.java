@@ -2,7 +2,6 @@ package io.countersign.client.internal.jar;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
-import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.client.internal.cms.SignedDataReader;
@@ -13,7 +12,6 @@ import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.format.WithEvidence;
-import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -21,7 +19,6 @@ import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -70,6 +67,11 @@ public final class JarFormat implements SignatureFormat, WithEvidence {
   @Override
   public Set<String> parameters() {
     return Set.of(FormatOptions.CERTIFICATE, FormatOptions.TIMESTAMP_URL, ADD);
+  }
+
+  @Override
+  public boolean needsCopyIfLarge(Map<String, String> stated) {
+    return false;
   }
 
   @Override
@@ -273,33 +275,17 @@ public final class JarFormat implements SignatureFormat, WithEvidence {
     return new String(signingInput, StandardCharsets.ISO_8859_1).startsWith("Signature-Version: ");
   }
 
-  /** Returns true if the file begins like a ZIP archive. */
-  public static boolean isArchive(Path file) throws IOException {
-    try (InputStream in = Files.newInputStream(file)) {
-      return Archive.isZip(in.readNBytes(Integer.BYTES));
-    }
-  }
-
   private static Optional<String> hash(byte[] signingInput) {
     Matcher start = SIGNATURE_FILE.matcher(new String(signingInput, StandardCharsets.ISO_8859_1));
     return start.lookingAt() ? Optional.of(start.group(1)) : Optional.empty();
   }
 
-  @Override
-  public boolean isFor(byte[] signingInput, Path document) throws IOException {
+  private static boolean isFor(byte[] signingInput, Path document) throws IOException {
     Optional<String> hash = hash(signingInput);
     return hash.isPresent()
         && signatureFile(document, hash.get())
             .filter(own -> Arrays.equals(own, signingInput))
             .isPresent();
-  }
-
-  @Override
-  public boolean isFor(SigningRequest request, Path document) throws IOException {
-    String hash = request.algorithm().hashAlgorithm();
-    return signatureFile(document, hash)
-        .filter(own -> request.matches(own.length, DocumentDigests.hash(hash, own)))
-        .isPresent();
   }
 
   private static Optional<byte[]> signatureFile(Path jar, String hash) throws IOException {

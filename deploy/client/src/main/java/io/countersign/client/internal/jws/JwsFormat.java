@@ -32,6 +32,7 @@ import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.wire.Wire;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -39,6 +40,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
 import java.text.ParseException;
@@ -47,6 +50,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -98,15 +102,30 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
 
   /** A subject has no room for certificates, so they come from the enclosed header. */
   private static List<Base64> enclosedChain(Terms terms) {
-    String text =
-        new String(
-            terms.enclosed().orElse(Octets.EMPTY).toByteArray(), StandardCharsets.ISO_8859_1);
+    return Objects.requireNonNullElse(enclosedHeader(terms).getX509CertChain(), List.of());
+  }
+
+  private static JWSHeader enclosedHeader(Terms terms) {
+    String text = new String(terms.bytes(), StandardCharsets.ISO_8859_1);
     try {
-      return List.copyOf(
-          JWSHeader.parse(new Base64URL(text.split("\\.", 2)[0])).getX509CertChain());
+      return JWSHeader.parse(new Base64URL(text.split("\\.", 2)[0]));
     } catch (ParseException | RuntimeException | StackOverflowError e) {
       throw new Terms.Unusable("the request does not enclose the certificates of the JWS");
     }
+  }
+
+  private static Map<String, String> stated(Optional<String> type, List<Base64> chain) {
+    Map<String, String> stated = new HashMap<>();
+    type.ifPresent(given -> stated.put(TYP, given));
+    if (!chain.isEmpty()) {
+      stated.put(CERTIFICATES, String.valueOf(chain.size()));
+    }
+    return stated;
+  }
+
+  @Override
+  public Set<String> choices() {
+    return Set.of(TYP, CERTIFICATES);
   }
 
   @Override
@@ -131,18 +150,13 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
     if (text.length() > Wire.MAX_CONTENT) {
       throw tooLarge();
     }
-    Map<String, String> used = new HashMap<>();
-    terms.parameter(TYP).ifPresent(type -> used.put(TYP, type));
-    if (!chain.isEmpty()) {
-      used.put(CERTIFICATES, String.valueOf(chain.size()));
-    }
     return new Derived(
         ToBeSigned.of(
             String.valueOf(input.getFileName()),
             "jws",
             terms.algorithm(),
             text.getBytes(StandardCharsets.US_ASCII)),
-        used);
+        stated(terms.parameter(TYP), chain));
   }
 
   private static FormatException tooLarge() {
@@ -303,9 +317,53 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
   }
 
   @Override
-  public boolean isFor(byte[] signingInput, Path document) throws IOException {
-    Optional<byte[]> payload = payload(signingInput);
-    return payload.isPresent() && isPayload(payload.get(), document);
+  public boolean showsFile(byte[] signingInput) {
+    return payload(signingInput).flatMap(FormatText::plain).isPresent();
+  }
+
+  @Override
+  public Optional<Map<String, String>> choicesIn(Terms named) throws IOException {
+    if (payload(named.bytes()).isEmpty()) {
+      return Optional.empty();
+    }
+    JWSHeader sent = enclosedHeader(named);
+    List<Base64> chain = enclosedChain(named);
+    Map<String, String> stated =
+        stated(Optional.ofNullable(sent.getType()).map(JOSEObjectType::getType), chain);
+    if (!header(named.with(stated), chain).toBase64URL().equals(sent.toBase64URL())) {
+      throw new Terms.Unusable(
+          "the request has another JWS header than Countersign makes, so its bytes cannot be rebuilt from a file");
+    }
+    return Optional.of(stated);
+  }
+
+  @Override
+  public Optional<String> objection(Terms terms) {
+    List<Optional<PublicKey>> keys =
+        terms.parameter(CERTIFICATES).isEmpty()
+            ? List.of()
+            : enclosedChain(terms).stream().map(JwsFormat::certifiedKey).toList();
+    boolean own =
+        keys.isEmpty()
+            || (keys.stream().allMatch(Optional::isPresent)
+                && Arrays.equals(keys.get(0).orElseThrow().getEncoded(), terms.key().getEncoded()));
+    return own
+        ? Optional.empty()
+        : Optional.of("the header's certificates are not those of the key");
+  }
+
+  /** Returns nothing unless the value is exactly one certificate. */
+  private static Optional<PublicKey> certifiedKey(Base64 value) {
+    try {
+      var read =
+          CertificateFactory.getInstance("X.509")
+              .generateCertificate(new ByteArrayInputStream(value.decode()));
+      return Base64.encode(read.getEncoded()).equals(value)
+          ? Optional.of(read.getPublicKey())
+          : Optional.empty();
+    } catch (CertificateException malformed) {
+      return Optional.empty();
+    }
   }
 
   private static Optional<byte[]> payload(byte[] signingInput) {

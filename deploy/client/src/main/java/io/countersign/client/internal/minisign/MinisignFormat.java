@@ -7,12 +7,12 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.FormatText;
 import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
-import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -87,6 +87,16 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
   @Override
   public Set<String> parameters() {
     return Set.of(Prepared.COMMENT);
+  }
+
+  @Override
+  public Set<String> choices() {
+    return Prepared.COMMENT_PART.keySet();
+  }
+
+  @Override
+  public boolean needsCopyIfLarge(Map<String, String> stated) {
+    return !stated.equals(Prepared.COMMENT_PART);
   }
 
   /** The second request's bytes cannot be made without the key, so they are verified instead. */
@@ -235,21 +245,26 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
         bytes, new String(bytes, StandardCharsets.UTF_8).getBytes(StandardCharsets.UTF_8));
   }
 
-  /** A comment is bound to a signature, and says nothing of a document by itself. */
   @Override
-  public boolean isFor(byte[] signingInput, Path document) {
-    return false;
+  public Optional<Map<String, String>> choicesIn(Terms named) throws IOException {
+    return named.algorithm() == SignatureAlgorithm.ED25519
+        ? Optional.of(named.bytes().length > VALUE_BYTES ? Prepared.COMMENT_PART : Map.of())
+        : Optional.empty();
   }
 
   @Override
-  public boolean isFor(SigningRequest request, Path document) throws IOException {
-    return request.algorithm() == SignatureAlgorithm.ED25519
-        && request.size() == VALUE_BYTES
-        && request.matches(VALUE_BYTES, message(document).digest());
+  public Optional<String> objection(Terms terms) {
+    byte[] signed = terms.bytes();
+    return signed.length <= VALUE_BYTES
+            || FormatText.plain(Arrays.copyOfRange(signed, VALUE_BYTES, signed.length))
+                .filter(MinisignFormat::isLine)
+                .isPresent()
+        ? Optional.empty()
+        : Optional.of("the trusted comment is not one line of text");
   }
 
   /** Returns true if the bytes are the key's signature of the document, and then a comment. */
-  public static boolean isCommentFor(byte[] signingInput, PublicKey key, Path document)
+  static boolean isCommentFor(byte[] signingInput, PublicKey key, Path document)
       throws IOException {
     return Ed25519Keys.isEd25519(key)
         && new MinisignFormat().describe(signingInput).isPresent()

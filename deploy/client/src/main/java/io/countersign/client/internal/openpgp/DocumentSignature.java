@@ -1,17 +1,16 @@
 package io.countersign.client.internal.openpgp;
 
-import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.FormatText;
 import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.protocol.evidence.Purposes;
-import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -21,23 +20,17 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Set;
 import org.bouncycastle.openpgp.PGPException;
 import org.bouncycastle.openpgp.PGPSignature;
 
@@ -47,11 +40,9 @@ import org.bouncycastle.openpgp.PGPSignature;
  * request's name does too, for rings without subjects.
  */
 abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
-  private static final String FINGERPRINT = "fingerprint";
 
   private final int type;
   private final String title;
-  private final Pattern named;
 
   /**
    * @param title names the format in requests; it is parsed, so it must not change
@@ -59,8 +50,6 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
   DocumentSignature(int type, String title) {
     this.type = type;
     this.title = title;
-    this.named =
-        Pattern.compile(" \\(" + title + ", (\\d{4}-[-0-9T:]{14}Z), key ([0-9A-F]{40})\\)\\z");
   }
 
   /** Opens the document as it is hashed. */
@@ -144,13 +133,24 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
   }
 
   @Override
+  public Set<String> choices() {
+    return Set.of(Terms.TIME, Terms.FINGERPRINT);
+  }
+
+  @Override
+  public boolean isOpenPgp() {
+    return true;
+  }
+
+  @Override
   public Derived derive(Path file, Terms terms) throws IOException {
     Trailer trailer = stated(terms);
     return new Derived(toBeSigned(file, trailer), parameters(trailer));
   }
 
   Trailer stated(Terms terms) {
-    return stated(terms.algorithm(), terms.time(), terms.require(FINGERPRINT, "[0-9A-F]{40}"));
+    return stated(
+        terms.algorithm(), terms.time(), terms.require(Terms.FINGERPRINT, "[0-9A-F]{40}"));
   }
 
   private Trailer stated(SignatureAlgorithm algorithm, Instant time, String fingerprint) {
@@ -165,7 +165,10 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
 
   static Map<String, String> parameters(Trailer trailer) {
     return Map.of(
-        Terms.TIME, trailer.time().toString(), FINGERPRINT, OpenPgpKey.text(trailer.issuer()));
+        Terms.TIME,
+        trailer.time().toString(),
+        Terms.FINGERPRINT,
+        OpenPgpKey.text(trailer.issuer()));
   }
 
   @Override
@@ -207,41 +210,24 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
   }
 
   private static List<String> shown(byte[] data) {
-    List<String> binary = List.of("signed data: binary, " + data.length + " bytes");
-    try {
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(data)).toString();
-      return text.indexOf('\0') < 0 ? List.of("signed text:", text) : binary;
-    } catch (CharacterCodingException notText) {
-      return binary;
-    }
+    return FormatText.plain(data)
+        .map(text -> List.of("signed text:", text))
+        .orElse(List.of("signed data: binary, " + data.length + " bytes"));
   }
 
   @Override
-  public boolean isFor(byte[] signingInput, Path document) throws IOException {
-    Optional<Trailer> trailer = ownTrailer(signingInput);
-    if (trailer.isEmpty()) {
-      return false;
-    }
-    try (InputStream own = data(document)) {
-      return Arrays.equals(own.readNBytes(signingInput.length), trailer.get().data(signingInput));
-    } catch (FormatException cannotBeSigned) {
-      return false;
-    }
+  public boolean showsFile(byte[] signingInput) {
+    return !embeds()
+        && ownTrailer(signingInput)
+            .flatMap(trailer -> FormatText.plain(trailer.data(signingInput)))
+            .isPresent();
   }
 
   @Override
-  public boolean isFor(SigningRequest request, Path document) throws IOException {
-    Matcher name = named.matcher(request.name());
-    if (!name.find()) {
-      return false;
-    }
-    try {
-      Trailer trailer = stated(request.algorithm(), Instant.parse(name.group(1)), name.group(2));
-      ToBeSigned own = toBeSigned(document, trailer);
-      return request.matches(own.size(), own.digest());
-    } catch (DateTimeParseException | Terms.Unusable | FormatException cannotBeSigned) {
-      return false;
-    }
+  public Optional<Map<String, String>> choicesIn(Terms named) throws IOException {
+    return Optional.of(named.parameters())
+        .filter(stated -> stated.containsKey(Terms.FINGERPRINT))
+        .or(() -> ownTrailer(named.bytes()).map(DocumentSignature::parameters));
   }
 
   Optional<Trailer> ownTrailer(byte[] signingInput) {

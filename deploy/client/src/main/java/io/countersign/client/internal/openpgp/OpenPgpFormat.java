@@ -97,4 +97,11 @@ public final class OpenPgpFormat extends DocumentSignature implements FromDigest
   public Optional<List<String>> describe(byte[] signingInput) {
     return super.describe(signingInput).or(() -> KeyCertification.describe(signingInput));
   }
+
+  /** Returns the time and the fingerprint with which the signing input of a document ends. */
+  public static Optional<Map<String, String>> parametersEnding(byte[] signingInput) {
+    return Trailer.ending(signingInput)
+        .filter(trailer -> trailer.type() <= PGPSignature.CANONICAL_TEXT_DOCUMENT)
+        .map(DocumentSignature::parameters);
+  }
 }

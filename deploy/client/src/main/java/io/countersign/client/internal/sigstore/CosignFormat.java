@@ -14,6 +14,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.PublicKey;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -104,7 +105,9 @@ public final class CosignFormat extends JsonFormat {
       return Optional.empty();
     }
     try {
-      return Optional.of(check(signingInput));
+      List<String> lines = new ArrayList<>(check(signingInput));
+      lines.add(new String(signingInput, StandardCharsets.UTF_8));
+      return Optional.of(lines);
     } catch (FormatException other) {
       return Optional.empty();
     }

@@ -7,12 +7,10 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.client.FormatException;
-import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.RebuiltInput;
-import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
@@ -211,15 +209,5 @@ public final class DsseFormat extends JsonFormat {
     }
     lines.add(new String(statement, StandardCharsets.UTF_8));
     return Arrays.equals(message(statement), signingInput) ? Optional.of(lines) : Optional.empty();
-  }
-
-  @Override
-  public boolean isFor(SigningRequest request, Path document) throws IOException {
-    long size = Files.size(document);
-    return size <= MAX_STATEMENT
-        && request.size() == (START + size + " ").length() + size
-        && request.matches(
-            request.size(),
-            DocumentDigests.hash(request.algorithm().hashAlgorithm(), message(read(document))));
   }
 }

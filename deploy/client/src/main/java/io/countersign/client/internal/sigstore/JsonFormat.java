@@ -31,7 +31,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.EnumMap;
 import java.util.List;
@@ -113,8 +112,8 @@ abstract class JsonFormat implements SignatureFormat, RebuiltInput {
   }
 
   @Override
-  public boolean isFor(byte[] signingInput, Path document) throws IOException {
-    return Files.size(document) <= maxBytes && Arrays.equals(signingInput, message(read(document)));
+  public boolean showsFile(byte[] signingInput) {
+    return describe(signingInput).isPresent();
   }
 
   byte[] read(Path file) throws IOException {

@@ -190,9 +190,4 @@ public final class SigstoreFormat implements FromDigest, RebuiltInput {
   public Optional<List<String>> describe(byte[] signingInput) {
     return Optional.empty();
   }
-
-  @Override
-  public boolean isFor(byte[] signingInput, Path document) {
-    return false;
-  }
 }

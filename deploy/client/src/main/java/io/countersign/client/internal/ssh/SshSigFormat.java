@@ -114,6 +114,16 @@ public final class SshSigFormat implements FromDigest, RebuiltInput {
   }
 
   @Override
+  public Set<String> choices() {
+    return Set.of(NAMESPACE);
+  }
+
+  @Override
+  public boolean needsCopyIfLarge(Map<String, String> stated) {
+    return false;
+  }
+
+  @Override
   public Derived derive(Path file, Terms terms) throws IOException {
     String namespace = terms.require(NAMESPACE, VALID_NAMESPACE.pattern());
     Hash hash =
@@ -272,9 +282,16 @@ public final class SshSigFormat implements FromDigest, RebuiltInput {
   }
 
   @Override
-  public boolean isFor(byte[] signingInput, Path document) throws IOException {
-    Optional<Message> asked = Message.parse(signingInput);
-    return asked.isPresent()
-        && Message.of(asked.get().namespace(), asked.get().hash(), document).equals(asked.get());
+  public Optional<Map<String, String>> choicesIn(Terms named) throws IOException {
+    return named.enclosed().isEmpty()
+        ? Optional.of(Map.of(NAMESPACE, namespace(Map.of())))
+        : Message.parse(named.bytes()).map(message -> Map.of(NAMESPACE, message.namespace()));
+  }
+
+  @Override
+  public Optional<String> objection(Terms terms) {
+    return terms.require(NAMESPACE).matches("[\\w@.+:/=-]+")
+        ? Optional.empty()
+        : Optional.of("the namespace has characters other than letters, digits and _@.+:/=-");
   }
 }

@@ -190,7 +190,7 @@ public final class TimeStampFormat implements SignatureFormat {
   }
 
   @Override
-  public boolean isFor(byte[] signingInput, Path document) {
-    return false;
+  public Optional<Map<String, String>> choicesIn(Terms named) throws IOException {
+    return Optional.empty();
   }
 }

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.LocalSigner;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.formats.KeyFacts;
+import io.countersign.client.internal.formats.SubjectCheck;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,6 +27,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 public record FormatTrial(SignatureFormat format, Path directory) {
   public static final RSAPublicKey KEY = (RSAPublicKey) LocalSigner.MAIN.key().publicKey();
   public static final RSAPublicKey OTHER_KEY = (RSAPublicKey) new LocalSigner(2).key().publicKey();
+  public static final KeyFacts FACTS = KeyFacts.of(KEY, LocalSigner.MAIN.key().created());
   public static final Instant TIME = Instant.parse("2026-06-01T12:00:00Z");
   public static final FormatOptions DEFAULT =
       options(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, Map.of());
@@ -72,5 +77,35 @@ public record FormatTrial(SignatureFormat format, Path directory) {
     assertThat(format.recognises(bytes(signature))).as("recognised").isTrue();
     Path file = Files.write(directory.resolve("signature"), bytes(signature));
     return format.verify(document, file, key, parameters);
+  }
+
+  /** Returns true if a copy confirms a request that encloses these bytes and has no subject. */
+  public boolean confirms(byte[] input, Path copy) throws IOException {
+    Octets content = Octets.of(input);
+    SigningRequest request =
+        new SigningRequest(
+            1,
+            "main",
+            "document",
+            DEFAULT.algorithm().label(),
+            "any",
+            content.sha256().hex(),
+            input.length,
+            "file",
+            "content",
+            "ci",
+            1,
+            2,
+            "00".repeat(16));
+    return SubjectCheck.ofCopy(request, FACTS, Optional.of(content), copy)
+        .format()
+        .equals(format.name());
+  }
+
+  /** Returns true if a copy confirms a request that encloses nothing. */
+  public boolean confirms(SigningRequest request, Path copy) throws IOException {
+    return SubjectCheck.ofCopy(request, FACTS, Optional.empty(), copy)
+        .format()
+        .equals(format.name());
   }
 }

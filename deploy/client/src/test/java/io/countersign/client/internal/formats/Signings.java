@@ -7,6 +7,7 @@ import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.LocalSigner;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.FormatTrial;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -98,8 +99,14 @@ final class Signings {
   static Optional<String> approversFinding(Prepared prepared, boolean enclosed, Path document)
       throws IOException {
     ToBeSigned bytes = prepared.toBeSigned();
-    return SigningInputs.formatOf(
-        request(bytes, enclosed), bytes.content().filter(all -> enclosed), document);
+    return Optional.of(
+            SubjectCheck.ofCopy(
+                    request(bytes, enclosed),
+                    FormatTrial.FACTS,
+                    bytes.content().filter(all -> enclosed),
+                    document)
+                .format())
+        .filter(format -> !format.isEmpty());
   }
 
   /** Returns a request without a subject. */

@@ -51,7 +51,7 @@ class ClearSignedFormatTest {
     String signed = trial.sign(text, DEFAULT);
 
     assertThat(Trailer.ending(input).orElseThrow().data(input)).isEqualTo(bytes(hashed));
-    assertThat(format.isFor(input, trial.document(text))).isTrue();
+    assertThat(trial.confirms(input, trial.document(text))).isTrue();
     assertThat(signed).startsWith(HEAD + shown + "\n" + Armor.SIGNATURE);
     assertThat(trial.verify(text, signed)).startsWith("good");
     assertThat(alone(signed.replace("\n", " \r\n"))).startsWith("good");

@@ -89,8 +89,8 @@ class OpenPgpFormatTest {
     byte[] input = trial.prepare("some text", DEFAULT).content();
 
     assertThat(format.describe(input).orElseThrow()).contains("an OpenPGP signature", "some text");
-    assertThat(format.isFor(input, trial.document("some text"))).isTrue();
-    assertThat(format.isFor(input, trial.document("some text and more"))).isFalse();
+    assertThat(trial.confirms(input, trial.document("some text"))).isTrue();
+    assertThat(trial.confirms(input, trial.document("some text and more"))).isFalse();
     assertThat(format.describe(bytes("some text"))).isEmpty();
     assertThat(new ClearSignedFormat().describe(input)).isEmpty();
   }
@@ -102,12 +102,13 @@ class OpenPgpFormatTest {
     Path own = trial.document(large);
 
     assertThat(asked.content()).isEmpty();
-    assertThat(format.isFor(request(asked, asked.name()), own)).isTrue();
-    assertThat(format.isFor(request(asked, asked.name().replace("2026", "2027")), own)).isFalse();
+    assertThat(trial.confirms(request(asked, asked.name()), own)).isTrue();
+    assertThat(trial.confirms(request(asked, asked.name().replace("2026", "2027")), own)).isFalse();
     String wrapsAround = FormatTrial.TIME.plusSeconds(1L << 32).toString();
     String misdated = asked.name().replace(FormatTrial.TIME.toString(), wrapsAround);
-    assertThat(format.isFor(request(asked, misdated), own)).isFalse();
-    assertThat(format.isFor(request(asked, asked.name()), trial.document("y" + large.substring(1))))
+    assertThat(trial.confirms(request(asked, misdated), own)).isFalse();
+    assertThat(
+            trial.confirms(request(asked, asked.name()), trial.document("y" + large.substring(1))))
         .isFalse();
   }
 
@@ -116,7 +117,7 @@ class OpenPgpFormatTest {
     Path file = Files.createFile(trial.directory().resolve("n".repeat(250)));
     ToBeSigned asked = format.prepare(file, DEFAULT).toBeSigned();
 
-    assertThat(format.isFor(request(asked, asked.name()), file)).isTrue();
+    assertThat(trial.confirms(request(asked, asked.name()), file)).isTrue();
   }
 
   @Test

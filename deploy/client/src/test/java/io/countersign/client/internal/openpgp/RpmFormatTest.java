@@ -90,8 +90,8 @@ class RpmFormatTest {
     assertThat(derive(sample("widget.src.rpm")).parameters()).containsEntry("architecture", "src");
     assertThat(SigningInputs.describe(prepared.content()).orElseThrow())
         .contains("package: widget", "version: 2:1.0-1", "architecture: noarch");
-    assertThat(format.isFor(prepared.content(), trial.document(widget))).isTrue();
-    assertThat(format.isFor(prepared.content(), trial.document(widget + "x"))).isFalse();
+    assertThat(trial.confirms(prepared.content(), trial.document(widget))).isTrue();
+    assertThat(trial.confirms(prepared.content(), trial.document(widget + "x"))).isFalse();
   }
 
   @Test

@@ -73,8 +73,8 @@ class SshSigFormatTest {
     byte[] input = trial.prepare("text", options(RSASSA_PKCS1_V1_5_SHA256, GIT)).content();
 
     assertThat(format.describe(input).orElseThrow()).contains("namespace: git");
-    assertThat(format.isFor(input, trial.document("text"))).isTrue();
-    assertThat(format.isFor(input, trial.document("test"))).isFalse();
+    assertThat(trial.confirms(input, trial.document("text"))).isTrue();
+    assertThat(trial.confirms(input, trial.document("test"))).isFalse();
     assertThat(format.describe(Arrays.append(input, (byte) 0))).isEmpty();
     assertThat(format.describe(bytes("SSHSIG"))).isEmpty();
   }

@@ -2,18 +2,21 @@ package io.countersign.deploy.review.internal;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.DocumentDigests;
-import io.countersign.client.internal.formats.SigningInputs;
+import io.countersign.client.internal.format.FormatText;
+import io.countersign.client.internal.format.Terms;
+import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.formats.SubjectCheck;
-import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.client.internal.rpm.RpmPackage;
 import io.countersign.client.internal.ssh.SshFiles;
 import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.licence.Statement;
 import io.countersign.protocol.internal.ssh.SshCertificate;
 import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -23,8 +26,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.PublicKey;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -35,10 +38,21 @@ import java.util.Optional;
  * @param detail what was checked, why it differs, or why it cannot be compared
  * @param warnings for a match, what is signed otherwise than the copy asks; for a difference, its
  *     reason, if one is known
+ * @param choices for a match, the signed values that the requester chose
+ * @param text for a match, the copy if it is a short text
  */
-public record CopyComparison(Verdict verdict, String format, String detail, List<String> warnings) {
+public record CopyComparison(
+    Verdict verdict,
+    String format,
+    String detail,
+    List<String> warnings,
+    Map<String, String> choices,
+    Optional<String> text) {
+  private static final int SHORT_TEXT_BYTES = 8 * 1024;
   private static final String RAW = "raw";
   private static final String ANOTHER = "is not the document";
+  private static final String NO_FILE =
+      "the request is not made from a file, so judge it by what the sheet shows";
   private static final int HEAD_BYTES = 128;
 
   public enum Verdict {
@@ -48,12 +62,16 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
     UNKNOWN
   }
 
+  public CopyComparison(Verdict verdict, String format, String detail, List<String> warnings) {
+    this(verdict, format, detail, warnings, Map.of(), Optional.empty());
+  }
+
   /**
-   * @param key the public key that is asked to sign
+   * @param key the key that is asked to sign
    * @param content what the request encloses, already checked against its digest
    */
   public static CopyComparison of(
-      SigningRequest request, PublicKey key, Optional<Octets> content, Path copy)
+      SigningRequest request, KeyFacts key, Optional<Octets> content, Path copy)
       throws IOException {
     CopyComparison found = direct(request, key, content, copy);
     boolean mayBeRpmsign =
@@ -61,28 +79,44 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
             && NamedFile.of(request).filter(file -> file.format().equals("openpgp")).isPresent()
             && isRpm(copy);
     try {
-      return mayBeRpmsign ? withHeader(request, key, content, copy).orElse(found) : found;
+      return mayBeRpmsign
+          ? withHeader(request, key, content, copy).orElse(found)
+          : found.withTextOf(copy);
     } catch (FormatException damaged) {
       return differs(ANOTHER, SafeText.line(String.valueOf(damaged.getMessage())));
     }
   }
 
+  private CopyComparison withTextOf(Path copy) throws IOException {
+    return verdict == Verdict.MATCHES && Files.size(copy) <= SHORT_TEXT_BYTES
+        ? new CopyComparison(
+            verdict, format, detail, warnings, choices, FormatText.plain(Files.readAllBytes(copy)))
+        : this;
+  }
+
   private static CopyComparison direct(
-      SigningRequest request, PublicKey key, Optional<Octets> content, Path copy)
+      SigningRequest request, KeyFacts key, Optional<Octets> content, Path copy)
       throws IOException {
     FileSubject subject = request.subject();
-    if (subject == null || subject.format().equals(KeySignature.FORMAT)) {
+    if (subject == null) {
       return withoutSubject(request, key, content, copy);
     }
-    SubjectCheck check = SubjectCheck.of(request, key, content, copy);
+    return subject.format().equals(KeySignature.FORMAT)
+        ? unknown(NO_FILE)
+        : from(SubjectCheck.ofCopy(request, key, content, copy));
+  }
+
+  private static CopyComparison from(SubjectCheck check) {
     String why = SafeText.line(check.detail());
     return switch (check.verdict()) {
-      case CONFIRMED -> inFormat(subject.format());
-      case SAME_CONTENT -> inFormat(subject.format()).ofAnotherFile();
-      case FALSE_CLAIM -> differs(ANOTHER, why);
-      case DIFFERS ->
-          isDocument(request, copy) ? inFormat(RAW).ofAnotherFile() : differs(ANOTHER, why);
-      case UNKNOWN -> isDocument(request, copy) ? inFormat(RAW).ofAnotherFile() : unknown(why);
+      case CONFIRMED -> inFormat(check.format(), check.choices());
+      case SAME_CONTENT ->
+          inFormat(
+              check.format(),
+              check.choices(),
+              "the signature would cover your copy, but the request names a file with another SHA-256");
+      case FALSE_CLAIM, DIFFERS -> differs(ANOTHER, why);
+      case UNKNOWN -> unknown(why);
     };
   }
 
@@ -97,8 +131,7 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
    * payload.
    */
   private static Optional<CopyComparison> withHeader(
-      SigningRequest request, PublicKey key, Optional<Octets> content, Path rpm)
-      throws IOException {
+      SigningRequest request, KeyFacts key, Optional<Octets> content, Path rpm) throws IOException {
     Path part = Files.createTempFile("countersign-", ".part");
     try (InputStream in = Files.newInputStream(rpm);
         OutputStream out = Files.newOutputStream(part)) {
@@ -106,27 +139,28 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
       boolean coversPayload = headers.fields().payloadSha256().isPresent();
       RpmPackage checked = coversPayload ? RpmPackage.read(rpm) : headers;
       out.write(checked.header());
-      if (direct(request, key, content, part).format.equals("openpgp")) {
+      CopyComparison header = direct(request, key, content, part);
+      if (header.format.equals("openpgp")) {
         return Optional.of(
             coversPayload
-                ? inFormat("rpm")
+                ? inFormat("rpm", header.choices)
                 : unknown("its header is the signed one, but has no digest of its payload"));
       }
       in.skipNBytes(checked.headerStart() + checked.header().length);
       in.transferTo(out);
-      return direct(request, key, content, part).format.equals("openpgp")
-          ? Optional.of(inFormat("rpm"))
-          : Optional.empty();
+      return Optional.of(direct(request, key, content, part))
+          .filter(whole -> whole.format.equals("openpgp"))
+          .map(whole -> inFormat("rpm", whole.choices));
     } finally {
       Files.delete(part);
     }
   }
 
   private static CopyComparison withoutSubject(
-      SigningRequest request, PublicKey key, Optional<Octets> content, Path copy)
+      SigningRequest request, KeyFacts key, Optional<Octets> content, Path copy)
       throws IOException {
     if (isDocument(request, copy)) {
-      return inFormat(RAW);
+      return inFormat(RAW, Map.of());
     }
     if (request.size() == SigningRequest.SIZE_UNKNOWN) {
       return unknown(
@@ -140,10 +174,15 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
     if (content.isPresent() && kind == RequestKind.SSH) {
       return withSshCertificate(content.get(), copy);
     }
-    if (!List.of(RequestKind.DOCUMENT, RequestKind.CMS, RequestKind.JWS, RequestKind.LICENCE)
-            .contains(kind)
+    if (content.isPresent() && kind == RequestKind.LICENCE) {
+      String stated = Statement.ofSigningInput(content.get().toByteArray()).sha256();
+      return stated.equals(DocumentDigests.hash("SHA-256", copy).hex())
+          ? inFormat(Purposes.LICENCE, Map.of())
+          : differs(ANOTHER);
+    }
+    if (!List.of(RequestKind.DOCUMENT, RequestKind.CMS, RequestKind.JWS).contains(kind)
         || content.filter(bytes -> isKeySignature(request, bytes.toByteArray())).isPresent()) {
-      return unknown("the request is not made from a file, so judge it by what the sheet shows");
+      return unknown(NO_FILE);
     }
     return withFormats(request, key, content, copy);
   }
@@ -163,19 +202,17 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
   }
 
   private static CopyComparison withFormats(
-      SigningRequest request, PublicKey key, Optional<Octets> content, Path copy)
+      SigningRequest request, KeyFacts key, Optional<Octets> content, Path copy)
       throws IOException {
-    Optional<String> format = SigningInputs.formatOf(request, content, copy);
-    if (format.isPresent()) {
-      return inFormat(format.get());
+    SubjectCheck check = SubjectCheck.ofCopy(request, key, content, copy);
+    if (check.verdict() != SubjectCheck.Verdict.DIFFERS) {
+      return from(check);
     }
     if (content.isEmpty()) {
       return differs(ANOTHER);
     }
     byte[] bytes = content.get().toByteArray();
-    if (MinisignFormat.isCommentFor(bytes, key, copy)) {
-      return inFormat(MinisignFormat.NAME);
-    }
+
     boolean namesFormat = !NamedFile.plain(request.name()).equals(request.name());
     return !namesFormat
             && (OtherTools.mayHaveMade(content.get(), copy)
@@ -212,24 +249,18 @@ public record CopyComparison(Verdict verdict, String format, String detail, List
     }
   }
 
-  private CopyComparison ofAnotherFile() {
+  private static CopyComparison inFormat(
+      String format, Map<String, String> choices, String... warnings) {
+    String detail =
+        format.equals(RAW)
+            ? "your copy has the request's digest"
+            : "checked: it signs your copy in the format "
+                + format
+                + (choices.containsKey(Terms.FINGERPRINT)
+                    ? ", with a signing time and a key fingerprint"
+                    : "");
     return new CopyComparison(
-        verdict,
-        format,
-        detail,
-        List.of(
-            "the signature would cover your copy, but the request names a file with another SHA-256"));
-  }
-
-  private static CopyComparison inFormat(String format) {
-    if (format.equals(RAW)) {
-      return matches(RAW, "your copy has the request's digest");
-    }
-    return matches(
-        format,
-        "checked: it signs your copy in the format "
-            + format
-            + (format.startsWith("openpgp") ? ", with a signing time and a key fingerprint" : ""));
+        Verdict.MATCHES, format, detail, List.of(warnings), choices, Optional.empty());
   }
 
   private static CopyComparison matches(String format, String detail) {

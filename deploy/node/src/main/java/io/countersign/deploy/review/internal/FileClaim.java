@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.client.internal.formats.Formats;
 import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -8,7 +9,6 @@ import io.countersign.protocol.wire.Wire;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -17,8 +17,6 @@ import java.util.TreeMap;
  * @param match present if the signature would cover the approver's copy
  */
 public record FileClaim(SigningRequest request, Optional<CopyComparison> match) {
-  /** Programs of earlier releases approve these without a copy, at any size and with any key. */
-  private static final Set<String> COPY_OPTIONAL = Set.of("cms", "jar", "sshsig");
 
   private static final String INDENT = " ".repeat(10);
 
@@ -27,8 +25,9 @@ public record FileClaim(SigningRequest request, Optional<CopyComparison> match) 
     FileSubject subject = request.subject();
     return subject != null
         && subject.size() > Wire.MAX_CONTENT
-        && !COPY_OPTIONAL.contains(subject.format())
-        && !(subject.format().equals("minisign") && subject.parameters().containsKey("part"));
+        && Formats.named(subject.format())
+            .map(format -> format.needsCopyIfLarge(subject.parameters()))
+            .orElse(true);
   }
 
   /** Returns the file, unless the request's own name, size and digest say all of it. */

@@ -1,20 +1,27 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.Terms;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /** Reviews a batch as its list, and a grant as what it allows. */
 public final class MandateReview {
@@ -32,6 +39,18 @@ public final class MandateReview {
     return mandate.terms() instanceof Grant grant
         ? grant(grant).warning(KeySignatureReview.ofGrant(ring, grant).stream().toList())
         : batch(ring, mandate, confirmed, full);
+  }
+
+  /** Returns true if the sheet of a batch shows the whole meaning of an entry that has no copy. */
+  public static boolean isShown(Ring ring, Mandate batch, int slot) {
+    SigningRequest entry = batch.entries().get(slot);
+    return ((Batch) batch.terms())
+        .entries()
+        .get(slot)
+        .enclosed()
+        .filter(
+            bytes -> WholeContent.isShown(ring, entry, bytes, Review.of(ring, entry, bytes, true)))
+        .isPresent();
   }
 
   private static Review grant(Grant grant) {
@@ -53,7 +72,10 @@ public final class MandateReview {
     return page.finish(Grant.PURPOSE, "a grant: leave to sign without further approval", List.of());
   }
 
-  /** Every entry is reviewed, so that one that is cut from the list still raises its warnings. */
+  /**
+   * Lists the entries without a match first, and whole. One that is cut from the list has a match,
+   * has the choices of a listed one, and still raises its warnings.
+   */
   private static Review batch(
       Ring ring, Mandate mandate, Map<Integer, CopyComparison> confirmed, boolean full) {
     List<Batch.Entry> entries = ((Batch) mandate.terms()).entries();
@@ -62,17 +84,42 @@ public final class MandateReview {
     Set<String> kinds = new TreeSet<>();
     List<String> names = new ArrayList<>();
     boolean cut = false;
+    Set<Map<String, String>> listedChoices = new HashSet<>();
+    int listed = 0;
     int unseen = 0;
-    for (int slot = 0; slot < entries.size(); slot++) {
+    for (int slot :
+        IntStream.range(0, entries.size())
+            .boxed()
+            .sorted(Comparator.comparing(confirmed::containsKey))
+            .toList()) {
       SigningRequest entry = mandate.entries().get(slot);
       Optional<Octets> enclosed = entries.get(slot).enclosed();
       FileClaim claim = new FileClaim(entry, Optional.ofNullable(confirmed.get(slot)));
+      // A copy confirms only a part of a certificate or a licence.
+      boolean whole = full || claim.match().isEmpty() || !RequestKind.of(entry).signsFiles();
       Optional<Review> content =
           enclosed
-              .map(bytes -> Review.of(ring, entry, bytes, full))
+              .map(bytes -> Review.of(ring, entry, bytes, whole))
               .map(review -> claim.match().isPresent() ? review.compared() : review);
-      if (full || slot < MOST_ENTRIES) {
+      boolean shown =
+          content
+              .filter(one -> WholeContent.isShown(ring, entry, enclosed.orElseThrow(), one))
+              .isPresent();
+      boolean novel =
+          claim.match().isPresent() && listedChoices.add(choices(entry, claim.match().get()));
+      if (whole || novel || listed < MOST_ENTRIES) {
+        listed++;
         body.addAll(lines(slot, claim, content));
+        if (!shown && content.filter(Review::cut).isEmpty()) {
+          Optional<Review> own =
+              claim
+                  .match()
+                  .flatMap(CopyComparison::text)
+                  .map(
+                      text -> TextReview.of(text.getBytes(StandardCharsets.UTF_8), new Page(full)));
+          own.ifPresent(text -> body.addAll(quoted("your copy: ", text)));
+          cut |= own.filter(Review::cut).isPresent();
+        }
         cut |= content.filter(Review::cut).isPresent();
       }
       kinds.add(content.flatMap(Review::headline).orElseGet(() -> Headline.of(entry)).kind());
@@ -91,13 +138,18 @@ public final class MandateReview {
       if (content.isEmpty()) {
         KeySignatureReview.unshown(entry).forEach(text -> warnings.add(which + ": " + text));
       }
-      // The attributes of a CMS signature hold only the file's digest.
-      boolean shown = content.filter(one -> !one.kind().equals("cms")).isPresent();
       unseen += !shown && claim.match().isEmpty() ? 1 : 0;
     }
-    if (!full && entries.size() > MOST_ENTRIES) {
-      body.add("... and " + (entries.size() - MOST_ENTRIES) + " more");
+    if (listed < entries.size()) {
+      body.add("... and " + (entries.size() - listed) + " more");
       cut = true;
+    }
+    int onlyShown = entries.size() - confirmed.size() - unseen;
+    if (!confirmed.isEmpty() && onlyShown > 0) {
+      warnings.add(
+          0,
+          "you have no copy of %d of the documents: read them at the top of the list"
+              .formatted(onlyShown));
     }
     if (unseen > 0) {
       warnings.add(
@@ -125,6 +177,17 @@ public final class MandateReview {
         cut,
         List.copyOf(warnings),
         Optional.of(headline(kinds, KeySignatureReview.abridged(names))));
+  }
+
+  /** Returns what the requester chose for a matched entry. Signing times count by their day. */
+  private static Map<String, String> choices(SigningRequest entry, CopyComparison match) {
+    Map<String, String> all = new HashMap<>(match.choices());
+    if (all.equals(Prepared.COMMENT_PART)) {
+      all.put(Prepared.COMMENT, entry.digest());
+    }
+    all.computeIfPresent(Terms.TIME, (name, time) -> time.substring(0, time.indexOf('T')));
+    all.put("format", match.format());
+    return all;
   }
 
   /** The requester chooses the names, so the kinds come first unless all entries are documents. */
@@ -159,10 +222,14 @@ public final class MandateReview {
     if (claim.match().isPresent()) {
       lines.add(indent + "matches your copy");
     }
-    if (content.isPresent()) {
-      lines.addAll(Page.rows(indent + content.get().title(), continued));
-      content.get().body().forEach(row -> lines.addAll(Page.rows("  | " + row, "  | ")));
-    }
+    content.ifPresent(review -> lines.addAll(quoted("", review)));
+    return lines;
+  }
+
+  private static List<String> quoted(String label, Review content) {
+    List<String> lines =
+        new ArrayList<>(Page.rows("    " + label + content.title(), " ".repeat(8)));
+    content.body().forEach(row -> lines.addAll(Page.rows("  | " + row, "  | ")));
     return lines;
   }
 }

@@ -3,7 +3,6 @@ package io.countersign.deploy.review.internal;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.countersign.client.internal.cms.CmsFormat;
 import io.countersign.client.internal.formats.ApkSigning;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.client.internal.jar.JarFormat;
@@ -37,7 +36,7 @@ final class OtherTools {
   static boolean mayHaveMade(Octets content, Path copy) throws IOException {
     byte[] bytes = content.toByteArray();
     if (SigningInputs.describe(bytes).isPresent()) {
-      return CmsFormat.isOfAnotherTool(bytes) && (isContainer(copy) || JarFormat.isArchive(copy));
+      return false;
     }
     String text = new String(bytes, ISO_8859_1);
     return JarFormat.isSignatureFile(bytes)

@@ -9,7 +9,6 @@ import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.FirstCertification;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
@@ -19,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -112,8 +110,8 @@ public record Review(
         .isPresent()) {
       page.warn("it certifies a key other than the one that signs");
     }
-    if (!KeyType.of(request.algorithm()).signsDigest()
-        && Set.of(28, 32, 48, 64).contains(bytes.length)) {
+    WholeContent.falseFingerprint(ring, request, bytes).ifPresent(page::warn);
+    if (WholeContent.mayBeHash(request, bytes)) {
       page.warn(
           "these bytes may be a hash, which OpenPGP and minisign sign in place of a file: check your own copy with --document FILE");
     }

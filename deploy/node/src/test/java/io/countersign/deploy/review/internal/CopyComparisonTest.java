@@ -22,6 +22,7 @@ import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.FormatSigning;
+import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.client.internal.rpm.RpmPackage;
@@ -556,8 +557,8 @@ class CopyComparisonTest {
     if (subject != null) {
       request = request.withSubject(subject);
     }
-    CopyComparison found =
-        CopyComparison.of(request, keyFor(signed.algorithm()).publicKey(), signed.content(), copy);
+    KeyFacts key = KeyFacts.of(keyFor(signed.algorithm()).publicKey(), Instant.EPOCH);
+    CopyComparison found = CopyComparison.of(request, key, signed.content(), copy);
     String name = copy.getFileName().toString();
     assertThat(List.of(found.verdict(), found.format()))
         .as("%s, %s, %s, with %s: %s", signed.name(), alg, subject, name, found)
@@ -581,6 +582,8 @@ class CopyComparisonTest {
             "publicKey",
             Octets.of(Ed25519Keys.raw(edwards.publicKey())).hex());
     wanted = new TreeMap<>(wanted);
+    wanted.put("fingerprints", key.fingerprints());
+    wanted.put("spki", key.publicKey().getEncoded());
     if (subject != null) {
       wanted.put("subject", subject);
     }

@@ -2,7 +2,7 @@ package io.countersign.deploy.review.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.client.internal.formats.SigningInputs;
+import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRevision;
 import io.countersign.protocol.evidence.Name;
@@ -315,8 +315,10 @@ class ReviewTest {
         .contains("product: pump", "version: 2.1", sha256, "for: terminal T-1", "until: " + end);
     assertThat(review.warnings()).singleElement().asString().contains("not this ring");
     Optional<Octets> content = Optional.of(Octets.of(bytes));
-    assertThat(SigningInputs.formatOf(request, content, copy)).contains("licence");
-    assertThat(SigningInputs.formatOf(request, content, Files.writeString(copy, "Firmware")))
+    KeyFacts key = KeyFacts.of(MADE.ring(), MADE.ring().swa(), Optional.empty());
+    assertThat(CopyComparison.of(request, key, content, copy).format()).isEqualTo("licence");
+    assertThat(
+            CopyComparison.of(request, key, content, Files.writeString(copy, "Firmware")).format())
         .isEmpty();
   }
 

@@ -6,13 +6,16 @@ import io.countersign.agent.internal.Builds.State;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.formats.SubjectCheck;
 import io.countersign.client.internal.minisign.MinisignFormat;
+import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileVisitResult;
@@ -20,18 +23,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
  * Compares requests with the files of the same names below a builder's directory. Not thread-safe.
  */
-final class BuildFolder {
+public final class BuildFolder {
   private static final int MAX_FILES = 100_000;
   private static final int MAX_KNOWN = 10_000;
   private static final Finding MATCH = new Finding(State.MATCHES, "");
@@ -39,26 +42,32 @@ final class BuildFolder {
   /** A reproducible build fixes a file's modification time, so that shows no change. */
   private static final String STAMP = "unix:ino,size,ctime";
 
-  private record Compared(Octets request, int slot, Path file, Map<String, Object> stamp) {}
+  /** The published OpenPGP keys, which prove the fingerprints of imported keys. */
+  private static final String CERTIFICATES = "openpgp-keys.asc";
+
+  private record Compared(
+      Octets request, int slot, KeyFacts key, Path file, Map<String, Object> stamp) {}
 
   /** A waiting request is asked about every few seconds, and its files may have gigabytes. */
   private final Map<Compared, Finding> known = new LinkedHashMap<>(16, 0.75f, true);
 
   private final Path node;
 
-  BuildFolder(Path node) {
+  public BuildFolder(Path node) {
     this.node = node;
   }
 
   /** Reports a file that differs before one that is missing. */
-  Finding compare(Builds.Question question) {
+  public Finding compare(Builds.Question question) {
     try {
       List<String> names = question.files().stream().map(one -> fileName(one.request())).toList();
       List<Path> closed = new ArrayList<>();
-      Map<String, List<Path>> built = find(RebuilderFile.builds(node), Set.copyOf(names), closed);
+      Path builds = RebuilderFile.builds(node);
+      KeyFacts key = keyOf(question, builds);
+      Map<String, List<Path>> built = find(builds, Set.copyOf(names), closed);
       List<String> missing = new ArrayList<>();
       for (int slot = 0; slot < names.size(); slot++) {
-        Finding found = best(question, slot, built.getOrDefault(names.get(slot), List.of()));
+        Finding found = best(question, key, slot, built.getOrDefault(names.get(slot), List.of()));
         if (found.state() == State.DIFFERS) {
           return found;
         }
@@ -79,20 +88,29 @@ final class BuildFolder {
     }
   }
 
+  private static KeyFacts keyOf(Builds.Question question, Path builds) throws IOException {
+    KeyFacts listed = KeyFacts.of(question.key(), question.keyAdded());
+    Path file = builds.resolve(CERTIFICATES);
+    return Files.isRegularFile(file)
+        ? listed.with(Octets.of(TextFile.bytes(file, Wire.MAX_CONTENT)))
+        : listed;
+  }
+
   private static String fileName(SigningRequest request) {
     return NamedFile.stated(request)
         .map(NamedFile::name)
         .orElseGet(() -> NamedFile.plain(request.name()));
   }
 
-  private Finding best(Builds.Question question, int slot, List<Path> files) throws IOException {
+  private Finding best(Builds.Question question, KeyFacts signer, int slot, List<Path> files)
+      throws IOException {
     Finding found = new Finding(State.MISSING, "");
     for (Path file : files) {
       Compared key =
-          new Compared(question.request(), slot, file, Files.readAttributes(file, STAMP));
+          new Compared(question.request(), slot, signer, file, Files.readAttributes(file, STAMP));
       found = known.get(key);
       if (found == null) {
-        found = judge(question.files().get(slot), question.key(), file);
+        found = judge(question.files().get(slot), signer, file);
         known.put(key, found);
         if (known.size() > MAX_KNOWN) {
           known.remove(known.keySet().iterator().next());
@@ -105,7 +123,7 @@ final class BuildFolder {
     return found;
   }
 
-  private static Finding judge(Builds.Wanted wanted, PublicKey key, Path file) throws IOException {
+  private static Finding judge(Builds.Wanted wanted, KeyFacts key, Path file) throws IOException {
     SigningRequest request = wanted.request();
     FileSubject subject = request.subject();
     long size = Files.size(file);
@@ -131,7 +149,12 @@ final class BuildFolder {
     if (size != subject.size()) {
       return differs(file, "it has %d bytes, not %d".formatted(size, subject.size()));
     }
-    SubjectCheck check = SubjectCheck.of(request, key, wanted.content(), file);
+    Optional<String> foreign = key.objection(subject.parameters());
+    if (foreign.isPresent()) {
+      return unknown(
+          file, foreign.get() + "; an imported key needs " + CERTIFICATES + " among the builds");
+    }
+    SubjectCheck check = SubjectCheck.ofCopy(request, key, wanted.content(), file);
     return switch (check.verdict()) {
       case CONFIRMED -> MATCH;
       case SAME_CONTENT, DIFFERS, FALSE_CLAIM -> differs(file, check.detail());

@@ -58,6 +58,7 @@ class SiteBuildsTest {
             "bot",
             Octets.of(Json.write(files)).sha256(),
             MADE.ring().key(TestRing.MAIN).orElseThrow().verificationKey(),
+            NOW,
             Stream.of(files).map(one -> new Builds.Wanted(one, Optional.empty())).toList(),
             now));
   }

@@ -1,0 +1,81 @@
+package io.countersign.deploy.review.internal;
+
+import io.countersign.client.internal.formats.KeyFacts;
+import io.countersign.client.internal.formats.SigningInputs;
+import io.countersign.client.internal.openpgp.KeyCertification;
+import io.countersign.client.internal.openpgp.OpenPgpFormat;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Decides whether a review shows all that a signature would mean. Enclosed bytes are not enough,
+ * because many formats sign only hashes of a file.
+ */
+public final class WholeContent {
+  /** The lengths of the hashes that OpenPGP and minisign give an Ed25519 key in place of a file. */
+  private static final Set<Integer> HASH_BYTES = Set.of(28, 32, 48, 64);
+
+  /** A JAR's signature file and an XML signature are text that stands for other content. */
+  private static final Pattern OF_HASHES =
+      Pattern.compile("(?im)^Signature-Version:|[<:]SignedInfo");
+
+  private WholeContent() {}
+
+  /**
+   * @param review of the content, as the approver gets it. For a batch, ask about each entry
+   */
+  public static boolean isShown(Ring ring, SigningRequest request, Octets content, Review review) {
+    if (review.cut()) {
+      return false;
+    }
+    RequestKind kind = RequestKind.of(request);
+    byte[] bytes = content.toByteArray();
+    return switch (review.kind()) {
+      case "text" ->
+          !mayBeHash(request, bytes)
+              && !OF_HASHES.matcher(new String(bytes, StandardCharsets.ISO_8859_1)).find();
+      case "signing-input", "jws" -> isKeySignature(review) || showsFile(ring, request, content);
+      case "record", "consent", "key-revision" -> kind == RequestKind.ADMIN;
+      default ->
+          kind != RequestKind.CMS
+              && kind != RequestKind.BATCH
+              && review.kind().equals(kind.purpose());
+    };
+  }
+
+  static boolean mayBeHash(SigningRequest request, byte[] bytes) {
+    return !KeyType.of(request.algorithm()).signsDigest() && HASH_BYTES.contains(bytes.length);
+  }
+
+  private static boolean isKeySignature(Review review) {
+    return review.title().startsWith(KeyCertification.DESCRIPTION)
+        || review.headline().filter(one -> one.kind().equals(KeySignatureReview.KIND)).isPresent();
+  }
+
+  private static boolean showsFile(Ring ring, SigningRequest request, Octets content) {
+    byte[] bytes = content.toByteArray();
+    return !mayBeHash(request, bytes)
+        && SigningInputs.showingFile(bytes).isPresent()
+        && falseFingerprint(ring, request, bytes).isEmpty();
+  }
+
+  /**
+   * Returns a warning if the bytes end with another OpenPGP fingerprint than the key's. The ring's
+   * records do not have that of an imported key.
+   */
+  static Optional<String> falseFingerprint(Ring ring, SigningRequest request, byte[] bytes) {
+    return OpenPgpFormat.parametersEnding(bytes)
+        .flatMap(
+            stated ->
+                ring.key(request.key())
+                    .filter(key -> !key.record().imported())
+                    .flatMap(key -> KeyFacts.of(ring, key, Optional.empty()).objection(stated)));
+  }
+}
