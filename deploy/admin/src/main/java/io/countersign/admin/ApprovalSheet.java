@@ -1,6 +1,7 @@
 package io.countersign.admin;
 
 import io.countersign.admin.internal.inbox.PreparedApproval;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Optional;
@@ -41,6 +42,11 @@ public final class ApprovalSheet {
   /** Returns the bytes to be signed, if the request encloses them. */
   public Optional<byte[]> content() {
     return approval.enclosed().map(Octets::toByteArray);
+  }
+
+  /** Returns what an approval states, from record version 6 on, about how this was checked. */
+  public Seen seen() {
+    return approval.sheet().stated();
   }
 
   /** Returns what deserves a second look, such as invisible characters. */

@@ -13,8 +13,10 @@ import io.countersign.deploy.review.internal.MandateReview;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.deploy.review.internal.WholeContent;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
@@ -37,6 +39,8 @@ public final class DocumentCheck {
 
   /** Present once the own copy is known to be what the signed bytes were made from. */
   private Optional<CopyComparison> match = Optional.empty();
+
+  private Seen seen = Seen.NOTHING;
 
   /**
    * @param document the own copy, a directory of copies for a batch, or empty for none
@@ -170,12 +174,48 @@ public final class DocumentCheck {
   public Review review(Approver person, Approver.VerifiedRequest asked, Optional<Octets> content)
       throws IOException, InterruptedException {
     Review review = ofDocument(person, asked, content);
+    SigningRequest request = asked.signed().request();
+    if (RequestKind.of(request) != RequestKind.BATCH) {
+      seen = seenAlone(person.ring(), request, content, review);
+    }
     if (content.isEmpty()) {
       return review;
     }
     PolicyReview policies = PolicyReview.of(person.ring(), review, content.get());
     PolicyTexts texts = sha256 -> person.inbox().attachment(sha256);
     return policies.addTo(review, texts.neededBy(policies));
+  }
+
+  /** Returns how far {@link #review} has checked the bytes to be signed. */
+  Seen seen() {
+    return seen;
+  }
+
+  private Seen seenAlone(
+      Ring ring, SigningRequest request, Optional<Octets> content, Review review) {
+    if (isRebuilt(request, match.isPresent())) {
+      return Seen.MATCHED;
+    }
+    return content.filter(bytes -> WholeContent.isShown(ring, request, bytes, review)).isPresent()
+        ? Seen.SHOWN
+        : Seen.NOTHING;
+  }
+
+  /** Returns the weakest statement over the entries. */
+  static Seen seenInBatch(Ring ring, Mandate batch, Map<Integer, CopyComparison> confirmed) {
+    Seen weakest = Seen.MATCHED;
+    for (int slot = 0; slot < batch.entries().size(); slot++) {
+      if (!isRebuilt(batch.entries().get(slot), confirmed.containsKey(slot))) {
+        weakest =
+            weakest.weaker(MandateReview.isShown(ring, batch, slot) ? Seen.SHOWN : Seen.NOTHING);
+      }
+    }
+    return weakest;
+  }
+
+  /** A CSR or a package that matches accounts for only a part of a certificate or a licence. */
+  private static boolean isRebuilt(SigningRequest request, boolean matches) {
+    return matches && RequestKind.of(request).signsFiles();
   }
 
   private Review ofDocument(
@@ -194,6 +234,7 @@ public final class DocumentCheck {
               ? BatchCopies.confirm(
                   person.ring(), mandate, keyOf(person, request), Path.of(document))
               : Map.of();
+      seen = seenInBatch(person.ring(), mandate, confirmed);
       return MandateReview.of(person.ring(), mandate, confirmed, full);
     }
     if (match.isPresent() && RequestKind.of(request) != RequestKind.CRL) {

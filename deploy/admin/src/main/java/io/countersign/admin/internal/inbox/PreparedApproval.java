@@ -10,9 +10,9 @@ import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -123,8 +123,14 @@ public final class PreparedApproval {
         return new Decision(sheet, outcome);
       }
       List<String> approvals = outcome.signed();
-      if (approvals.isEmpty()) {
+      if (isUnderstated(asked)) {
+        listener.progress(
+            "your earlier approval stands, and does not state what you have checked now. To replace it, run 'countersign request withdraw %s' and approve again"
+                .formatted(id));
+      } else if (approvals.isEmpty()) {
         listener.progress("your approval counts already; to change it, withdraw it first");
+      }
+      if (approvals.isEmpty()) {
         return new Decision(sheet, outcome);
       }
       try {
@@ -141,6 +147,12 @@ public final class PreparedApproval {
       listener.progress("the earlier approvals changed meanwhile, so your card signs again");
       sheet.chainLines().forEach(listener::progress);
     }
+  }
+
+  private boolean isUnderstated(Approver.VerifiedRequest asked) {
+    return Feature.SEEN_STATEMENTS.in(person.ring().formatVersion())
+        && EarlierApprovals.of(person.ring(), asked)
+            .understate(person.principal(), confirmed.stated());
   }
 
   private static Map<String, List<String>> predecessors(
@@ -173,7 +185,7 @@ public final class PreparedApproval {
                 person.atNode().get(),
                 Statement.APPROVE,
                 comment,
-                Seen.NOTHING,
+                confirmed.stated(),
                 asked.signed(),
                 matter);
       }
@@ -181,7 +193,7 @@ public final class PreparedApproval {
       List<String> notes = new ArrayList<>();
       person
           .hand()
-          .approveAll(id, text, enclosed, asked.chains(), validFor, comment)
+          .approveAll(id, text, enclosed, asked.chains(), validFor, comment, confirmed.stated())
           .forEach(approval -> signed.add(approval.jws().text()));
       signed.addAll(person.hand().answers(id, text, enclosed, offers, notes::add));
       return Outcome.done(List.of(), signed, notes);

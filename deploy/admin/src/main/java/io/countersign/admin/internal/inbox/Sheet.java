@@ -13,10 +13,13 @@ import io.countersign.deploy.review.internal.Members;
 import io.countersign.deploy.review.internal.RequestLinks;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.deploy.review.internal.SeenText;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import java.util.ArrayList;
@@ -32,6 +35,7 @@ import java.util.stream.Collectors;
  * @param authority present if the person acts for that approver
  * @param match present if the signature would cover the person's copy
  * @param follows by device, the verified approvers whom this person's approval follows
+ * @param seen what an approval would state; absent until the document is checked
  */
 public record Sheet(
     Ring ring,
@@ -40,7 +44,8 @@ public record Sheet(
     Approver.VerifiedRequest asked,
     Optional<Review> review,
     Optional<CopyComparison> match,
-    Map<String, List<String>> follows) {
+    Map<String, List<String>> follows,
+    Optional<Seen> seen) {
 
   public static Sheet of(Approver person, Approver.VerifiedRequest asked) {
     return new Sheet(
@@ -50,23 +55,25 @@ public record Sheet(
         asked,
         Optional.empty(),
         Optional.empty(),
-        Map.of());
+        Map.of(),
+        Optional.empty());
   }
 
   public Sheet showing(Review content) {
-    return new Sheet(ring, agent, authority, asked, Optional.of(content), match, follows);
+    return new Sheet(ring, agent, authority, asked, Optional.of(content), match, follows, seen);
   }
 
   public Sheet comparedBy(DocumentCheck check) {
-    return new Sheet(ring, agent, authority, asked, review, check.match(), follows);
+    return new Sheet(
+        ring, agent, authority, asked, review, check.match(), follows, Optional.of(check.seen()));
   }
 
   Sheet following(Map<String, List<String>> predecessors) {
-    return new Sheet(ring, agent, authority, asked, review, match, predecessors);
+    return new Sheet(ring, agent, authority, asked, review, match, predecessors, seen);
   }
 
   Sheet about(Approver.VerifiedRequest later) {
-    return new Sheet(ring, agent, authority, later, review, match, follows);
+    return new Sheet(ring, agent, authority, later, review, match, follows, seen);
   }
 
   public RequestSummary summary() {
@@ -105,6 +112,7 @@ public record Sheet(
     comments()
         .forEach(
             (author, text) -> lines.add("comment   " + author + " says: " + SafeText.quoted(text)));
+    SeenText.lines(seenByOthers()).forEach(line -> lines.add("seen      " + line));
     lines.addAll(summary().hashLines());
     lines.add("The rest is the coordinator's claim:");
     lines.addAll(standing().lines());
@@ -122,13 +130,69 @@ public record Sheet(
     return lines;
   }
 
-  /** Returns what a person reads just before they confirm: the act, any refusals, the effect. */
+  /**
+   * Returns what a person reads just before they confirm: the act, their check, refusals, the
+   * effect.
+   */
   public List<String> confirmation() {
     List<String> lines = new ArrayList<>(headline().rows());
+    lines.addAll(checkLines());
     lines.addAll(standing().refusalLines());
     String effect = approving();
     lines.add(Character.toUpperCase(effect.charAt(0)) + effect.substring(1) + ".");
     return lines;
+  }
+
+  /** Says how far the person has checked the bytes to be signed. */
+  public List<String> checkLines() {
+    RequestKind kind = RequestKind.of(request());
+    if (kind == RequestKind.GRANT) {
+      return List.of(
+          "NOT COMPARED: nobody will see the documents that are signed under this grant.");
+    }
+    boolean batch = kind == RequestKind.BATCH;
+    boolean files = batch || kind.signsFiles();
+    return switch (stated()) {
+      case MATCHED ->
+          List.of(
+              (batch ? "Your copies match." : "Your copy matches.")
+                  + " A copy from the requester's own build shows only that the two are equal.");
+      case SHOWN ->
+          files
+              ? List.of(
+                  batch
+                      ? "Not every entry was compared with a copy. Those that were not are shown whole."
+                      : "No copy was compared. The whole content is shown.")
+              : List.of();
+      case NOTHING ->
+          files
+              ? List.of(
+                  "NOT COMPARED: nothing ties these bytes to a file that you checked.",
+                  wayToCheck(batch))
+              : List.of(
+                  "NOT COMPARED, and not shown whole"
+                      + (isCut() ? ": add --full to see it all." : "."));
+    };
+  }
+
+  private String wayToCheck(boolean batch) {
+    return SpokenDigest.suits(request())
+        ? "You rely on whoever gave you the digest."
+        : "The requester can name one file and have another signed: compare yours with --document "
+            + (batch ? "DIRECTORY." : "FILE.");
+  }
+
+  private boolean isCut() {
+    return review.filter(Review::cut).isPresent();
+  }
+
+  /** Returns what an approval of this sheet states. */
+  public Seen stated() {
+    return seen.orElse(Seen.NOTHING);
+  }
+
+  private Map<String, Seen> seenByOthers() {
+    return EarlierApprovals.of(ring, asked).seen();
   }
 
   /** Returns what a refusal does, as the predicate of a sentence. */
@@ -176,6 +240,9 @@ public record Sheet(
     NamedFile.of(request())
         .ifPresent(file -> json.putPOJO("file", file).put("fileConfirmed", confirmed));
     authority.ifPresent(right -> json.put("for", agent).put("acting", right.acting().text()));
+    seen.ifPresent(own -> json.put("seen", own.label()));
+    seenByOthers()
+        .forEach((name, said) -> json.withObjectProperty("seenBy").put(name, said.label()));
     return json.putPOJO("headline", headline())
         .put("note", request().note())
         .putPOJO("links", RequestLinks.of(asked.signed()))

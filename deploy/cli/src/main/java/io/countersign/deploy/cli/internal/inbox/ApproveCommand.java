@@ -91,6 +91,9 @@ public final class ApproveCommand implements Callable<Integer> {
         approval.sheet().lines().forEach(Console::say);
       }
       approval.requireShown();
+      if (!options.json() && (yes || terminal().isEmpty())) {
+        approval.sheet().checkLines().forEach(Console::say);
+      }
       confirm(person.name(), approval.sheet().confirmation(), terminal());
       return Decisions.report(
           person,

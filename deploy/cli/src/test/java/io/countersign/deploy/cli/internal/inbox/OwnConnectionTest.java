@@ -9,7 +9,9 @@ import io.countersign.admin.ApprovalSheet;
 import io.countersign.admin.ApproverClient;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.inbox.Approver;
+import io.countersign.admin.internal.inbox.DocumentCheck;
 import io.countersign.admin.internal.inbox.InboxListing;
+import io.countersign.admin.internal.inbox.PreparedApproval;
 import io.countersign.admin.internal.inbox.Seats;
 import io.countersign.admin.internal.inbox.Sheet;
 import io.countersign.admin.internal.session.DelegationText;
@@ -38,6 +40,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -84,9 +87,9 @@ class OwnConnectionTest {
 
   @TempDir private Path home;
   private final Ring ring = MADE.freshRing();
-  private final SignedRequest request =
+  private SignedRequest request =
       MADE.request(DOCUMENT, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, "any", Instant.now());
-  private final String id = request.id().hex();
+  private String id = request.id().hex();
   private FakeCoordinator server;
   private RequestView.People decided = new RequestView.People(0, 4, "", List.of(), List.of());
 
@@ -415,6 +418,69 @@ class OwnConnectionTest {
     try (Approver ada = approver()) {
       assertThat(InboxListing.fetch(ada, false, Listener.SILENT).requests()).isEmpty();
       assertThat(InboxListing.fetch(ada, true, Listener.SILENT).requests()).hasSize(1);
+    }
+  }
+
+  private void upgrade() {
+    server.put("/v1/records/2", Map.of("record", PEOPLE.upgrade(ring, 6)));
+  }
+
+  /** Asks for bytes that no sheet can show, and returns a copy of them. */
+  private String askForBinary() throws IOException {
+    byte[] binary = {0, 1, 2, (byte) 0xff};
+    request =
+        MADE.request(binary, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, "any", Instant.now());
+    id = request.id().hex();
+    show(request.request().name(), Map.of());
+    server.answers.put("/v1/inbox/" + id + "/content", binary);
+    return Files.write(home.resolve("own"), binary).toString();
+  }
+
+  private PreparedApproval prepared(Approver person, String copy) throws Exception {
+    return PreparedApproval.of(
+        person, person.asked(id), new DocumentCheck(copy, false), Optional.empty());
+  }
+
+  private Optional<Seen> stated(PreparedApproval approval) throws InterruptedException {
+    server.posted.clear();
+    approval.submit(Duration.ofHours(1), "", Listener.SILENT);
+    return SignedApproval.again(server.posted.get(0)).seen();
+  }
+
+  @Test
+  void theLastQuestionSaysThatNothingWasComparedInAnOlderRingToo() throws Exception {
+    String copy = askForBinary();
+
+    try (Approver ada = approver()) {
+      assertThat(prepared(ada, "").sheet().confirmation().toString())
+          .contains("NOT COMPARED", "--document FILE");
+      assertThat(prepared(ada, copy).sheet().confirmation().toString())
+          .contains("only that the two are equal")
+          .doesNotContain("NOT COMPARED");
+      assertThat(stated(prepared(ada, copy))).isEmpty();
+    }
+  }
+
+  @Test
+  void anApprovalStatesWhatWasSeenAndALaterCopyDoesNotChangeIt() throws Exception {
+    upgrade();
+
+    try (Approver ada = approver()) {
+      assertThat(stated(prepared(ada, ""))).contains(Seen.SHOWN);
+      String copy = askForBinary();
+      assertThat(stated(prepared(ada, copy))).contains(Seen.MATCHED);
+      assertThat(stated(prepared(ada, ""))).contains(Seen.NOTHING);
+
+      Map<String, List<String>> chains = new HashMap<>();
+      server.posted.forEach(
+          one -> chains.put(SignedApproval.again(one).approval().device(), List.of(one)));
+      show(request.request().name(), chains);
+      List<String> told = new ArrayList<>();
+      Sheet sheet = prepared(ada, copy).submit(Duration.ofHours(1), "", told::add).sheet();
+
+      assertThat(told).singleElement().asString().contains("request withdraw " + id);
+      assertThat(sheet.lines()).contains("seen      compared nothing: ada");
+      assertThat(sheet.json().at("/seenBy/ada").asText()).isEqualTo("nothing");
     }
   }
 
