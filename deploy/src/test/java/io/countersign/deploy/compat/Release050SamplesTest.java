@@ -12,6 +12,7 @@ import io.countersign.admin.internal.party.RebuildRequest;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.coordinator.internal.request.SubjectMark;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.config.NodeConfigReader;
@@ -253,7 +254,7 @@ class Release050SamplesTest {
 
   private static void assertMatches(SigningRequest request, Optional<Octets> content, Path copy)
       throws IOException {
-    var key = ring.key(request.key()).orElseThrow().verificationKey();
+    var key = KeyFacts.of(ring, ring.key(request.key()).orElseThrow(), Optional.empty());
     CopyComparison found = CopyComparison.of(request, key, content, copy);
 
     assertThat(found.verdict()).as("%s", found).isEqualTo(CopyComparison.Verdict.MATCHES);
