@@ -14,7 +14,7 @@ import java.util.Optional;
  * were loaded. It decrypts nothing. Not thread-safe.
  */
 final class StoredShares {
-  /** Bounds the reading that one report costs. */
+  /** The most keys that one call checks, which bounds the disk reads for a status report. */
   private static final int KEYS_AT_ONCE = 4;
 
   private final Optional<ShareFiles> files;
@@ -28,7 +28,10 @@ final class StoredShares {
     this.locks = locks;
   }
 
-  /** Checks the next few of a device's keys, and stays at one that fails until it passes. */
+  /**
+   * Returns true if the files of the next few keys are intact. Calls take the keys in turn, and
+   * repeat a failed key until it passes.
+   */
   boolean areIntact(List<Ring.KeySet> keys) {
     for (int left = Math.min(KEYS_AT_ONCE, keys.size()); left > 0; left--) {
       next %= keys.size();

@@ -12,9 +12,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 
-/** Remembers who called this coordinator when. Thread-safe. */
+/**
+ * Tracks when each party or card last called this coordinator, and the states that crypto services
+ * report, for {@code status}. Thread-safe.
+ */
 final class Callers {
-  /** A service calls every second. */
+  /** The silence after which a crypto service counts as down. A running one calls every second. */
   static final Duration SILENCE = Duration.ofSeconds(15);
 
   private final LongSupplier nanos;
@@ -28,7 +31,7 @@ final class Callers {
     this.started = nanos.getAsLong();
   }
 
-  /** Takes over the cards' uses from before this start, and stores later ones. */
+  /** Loads the cards' last uses from the store, and records later uses there. */
   void keepIn(LastUses uses) {
     stored = Optional.of(uses);
     uses.read((name, age) -> calls.putIfAbsent(name, nanos.getAsLong() - age.toNanos()));

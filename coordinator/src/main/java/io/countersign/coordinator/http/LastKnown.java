@@ -5,7 +5,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The last answer to a query, so that a failure does not clear its findings. Thread-safe. */
+/**
+ * Caches the last successful answer to a query, so that a failed query does not clear its findings.
+ * Thread-safe.
+ */
 final class LastKnown<T> {
   private final String what;
   private volatile T last;
@@ -15,7 +18,10 @@ final class LastKnown<T> {
     this.last = atFirst;
   }
 
-  /** Returns the answer. If none comes, it returns the last one, and adds its name to the set. */
+  /**
+   * Returns the query's answer. If none comes, returns the cached answer and adds the query's name
+   * to {@code unread}.
+   */
   CompletableFuture<T> read(Set<String> unread, CompletionStage<T> query) {
     return FactFinder.orElse(query.thenApply(Optional::of), Optional.<T>empty())
         .thenApply(

@@ -18,7 +18,10 @@ import java.util.function.BiConsumer;
 final class LastUses {
   private static final String FOLDER = "uses";
 
-  /** Signatures wait for the same thread, so a card causes at most one write in this time. */
+  /**
+   * The least time between two writes for one card. Writes are rationed, because signatures wait
+   * for the same thread.
+   */
   private static final Duration PRECISION = Duration.ofHours(1);
 
   private final CaService service;

@@ -12,11 +12,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
 /**
- * Checks the conditions of a submission. Each stands for a call that the client has left out, and
- * holds if that call would have told it nothing new.
+ * Checks a submission's {@code ifRecord} and {@code ifGrants}. They let a client skip fetching
+ * records or grants first: the submission is refused if the client's view is outdated.
  */
 record Preconditions(RecordRoutes records, MandateCalls mandates) {
-  /** Goes on unless there is a newer record than the client has. */
+  /**
+   * Runs {@code next}, or fails with {@code outdated-record} if the ring has a newer record than
+   * the client.
+   */
   <T> CompletionStage<T> ifRecord(SubmitBody body, Supplier<CompletionStage<T>> next) {
     if (body.ifRecord().isEmpty()) {
       return next.get();
@@ -33,7 +36,10 @@ record Preconditions(RecordRoutes records, MandateCalls mandates) {
             });
   }
 
-  /** Goes on unless the client might now choose another grant. */
+  /**
+   * Runs {@code next}, or fails with {@code outdated-grants} if the client might now choose another
+   * grant.
+   */
   <T> CompletionStage<T> ifGrants(
       SignedRequest use, SubmitBody body, Supplier<CompletionStage<T>> next) {
     if (body.ifGrants().isEmpty()) {
@@ -56,7 +62,10 @@ record Preconditions(RecordRoutes records, MandateCalls mandates) {
                     : ifAccepted(use, next));
   }
 
-  /** A use whose answer was lost must not be made again under another grant (I6). */
+  /**
+   * Runs {@code next} only if this use of a grant is already open or signed. A client whose answer
+   * was lost must not repeat the use under another grant (I6).
+   */
   private <T> CompletionStage<T> ifAccepted(SignedRequest use, Supplier<CompletionStage<T>> next) {
     return mandates
         .inJournal(use.id(), use.request().requester())

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The check that keeps subjects from nodes and approvers who would take them for malformed. */
+/**
+ * Refuses a request with a subject while the ring may have older nodes or approvers, which would
+ * reject it as malformed.
+ */
 record SubjectAdmission(Asker asker, Ring ring) {
   /** Returns why a request that passed the other checks of its content is refused. */
   CompletionStage<Optional<EvidenceException>> refusal(
@@ -48,7 +51,9 @@ record SubjectAdmission(Asker asker, Ring ring) {
   }
 
   /**
-   * @param nodes the version of records that each has announced
+   * Returns true if the ring accepts requests with subjects.
+   *
+   * @param nodes the record version that each node has announced
    */
   boolean areTakenBy(Map<String, Integer> nodes) {
     return Feature.SUBJECTS.in(ring.formatVersion())

@@ -12,7 +12,8 @@ import java.util.TreeMap;
 /** The rules for the devices' messages in one round of the admin key's signatures. */
 record SigningRound(Board board, int round) {
   /**
-   * Requires one valid commitment for each of the sender's documents, and none that it made before.
+   * Requires one valid nonce commitment for each of the sender's documents. None may repeat an
+   * earlier one, because a nonce that signs twice reveals the share.
    */
   void checkCommitments(Said next) {
     List<Octets> given = commitmentsIn(next);
@@ -49,7 +50,8 @@ record SigningRound(Board board, int round) {
           new Fault("ceremony:partial", next.from(), "it did not sign exactly " + wanted),
           List.of(next.text()));
     }
-    // An honest answer to other commitments would fail as a wrong one does, and must not be blamed.
+    // A signer that saw other commitments gives a partial signature that looks wrong. It may be
+    // honest, so this fault names no culprit.
     if (board.plan().swa().type().needsNonces()
         && !parts.stream()
             .map(CeremonyMessage.Part::proof)

@@ -9,7 +9,10 @@ import io.countersign.protocol.evidence.internal.form.MayLack;
 import java.io.IOException;
 import java.util.List;
 
-/** Implements {@link MayLack} for a mapper that demands every other field. */
+/**
+ * A Jackson module that reads the absent fields named by {@link MayLack} as null. Every other field
+ * stays required.
+ */
 final class MayLackModule extends SimpleModule {
   private static final long serialVersionUID = 1L;
 

@@ -4,7 +4,10 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 
-/** The JSON form of a machine's rule, in which the field of record version 5 may be absent. */
+/**
+ * Reads a {@link MachineRule} from JSON. The field {@code rebuilt} is optional, because records
+ * before version 5 lack it.
+ */
 final class RuleForm {
   private final MachineRule plain;
   @JsonProperty boolean rebuilt;

@@ -3,12 +3,13 @@ package io.countersign.protocol.thresholdrsa;
 import java.math.BigInteger;
 
 /**
- * Public numbers that signers add to their shares. Those of any t signers combine to the row's
- * public remainder, so that nobody has to raise to it.
+ * Computes the public offsets that signers add to their shares of a reshared RSA key. The offsets
+ * of any t signers combine to the row's public remainder, which saves the combiner an
+ * exponentiation.
  *
  * <p>An offset is so large that it alone decides the sign and length of the sum. With the bare
- * remainder, the sum would be D less the other shares, which corrupt devices can choose: its sign
- * would compare D with a number of their choice.
+ * remainder, the sum would be the private exponent D less the other shares, which corrupt devices
+ * can choose: its sign would compare D with a number of their choice.
  */
 final class ShareOffsets {
   private ShareOffsets() {}

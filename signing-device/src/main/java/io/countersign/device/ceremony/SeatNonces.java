@@ -16,16 +16,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A device's nonces for the signatures of an Ed25519 admin key, from its commitments to its answer.
- * They are never stored, so neither a restart nor an older copy of the disk makes one answer twice.
+ * Holds a device's FROST nonces during a ceremony, from its commitments until its partial
+ * signatures with an Ed25519 admin key. Nonces are never stored, so neither a restart nor an older
+ * copy of the disk can use one twice.
  *
  * <p>Secrets: the nonces, inside the engine. Thread-safe.
  */
 final class SeatNonces {
-  /** By the header of the only document that each pair may sign. */
+  /** The unused nonce pairs, each under the header of the only document that it may sign. */
   private final Map<HeaderHash, FrostNonces> open = new HashMap<>();
 
-  /** Draws a pair for each of the device's documents, in place of any earlier ones. */
+  /**
+   * Erases any earlier nonces, draws a pair for each of the device's documents, and returns the
+   * commitments.
+   */
   synchronized CeremonyMessage commit(
       SeatMessages messages,
       int round,

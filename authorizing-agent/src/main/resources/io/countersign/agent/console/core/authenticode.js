@@ -21,7 +21,11 @@ const attributes = (digest, description) => writeAttributes({
   [OPUS_INFO]: der(SEQUENCE, description && der(FIELD, der(UNICODE, description.replace(/./gs, (unit) => unit.charCodeAt(0).toString(16).padStart(4, '0'))))),
 });
 
-/** Gives nothing for any bytes that this format does not write. @param {import('./bytes.js').Bytes} content */
+/**
+ * Returns the program's description from Authenticode's signed attributes; undefined if this format did not write
+ * exactly these bytes.
+ * @param {import('./bytes.js').Bytes} content
+ */
 export function descriptionIn(content) {
   const values = readAttributes(content);
   const digest = values?.(MESSAGE_DIGEST)[0];

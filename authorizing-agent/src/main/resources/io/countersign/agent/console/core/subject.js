@@ -27,11 +27,15 @@ export function parseName(name) {
 /** @param {string} name a request's */
 export const plainName = (name) => parseName(name).name;
 
-/** The subject of an OpenPGP key signature carries its packets, and is no file. @param {Pick<Document, 'subject'>} document */
+/**
+ * Returns the request's subject if that is a file. The subject of an OpenPGP key signature carries packets instead.
+ * @param {Pick<Document, 'subject'>} document
+ */
 export const statedFile = ({ subject }) => (subject?.format === 'openpgp-key' ? undefined : subject);
 
 /**
- * Returns true if the name says so, and the bytes may be a key's packets or their hash. The node's description reads them.
+ * Returns true if a request is named as an OpenPGP key signature, and its bytes may be a key's packets or their hash.
+ * The node parses the packets.
  * @param {Pick<Document, 'name' | 'alg' | 'subject'> & {content: Uint8Array | null}} document
  */
 export const isKeySignature = ({ name, alg, subject, content }) => !statedFile({ subject }) &&

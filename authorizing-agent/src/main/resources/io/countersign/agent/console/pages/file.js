@@ -19,7 +19,11 @@ export function fileFacts({ name, size: bytes, sha256, format, parameters }) {
   ]);
 }
 
-/** Gives nothing for a request that names no format. @param {Subject | undefined} file @param {boolean} [confirmed] */
+/**
+ * Returns a card with the file's details, or nothing if the request names no format.
+ * @param {Subject | undefined} file
+ * @param {boolean} [confirmed]
+ */
 export const fileCard = (file, confirmed) => file?.format && card(null,
   h('div', { class: 'row between' }, h('h2', {}, 'File'), confirmed ? badge('Confirmed by your copy', 'ok') : badge('Stated by the requester', 'warn')),
   fileFacts(file));

@@ -14,7 +14,10 @@ import java.util.regex.Pattern;
  * @param builds the start of the software hash that each node reports
  */
 record BuildFindings(Shares shares, Map<String, String> builds) {
-  /** Puts the cause in the place of its symptoms. */
+  /**
+   * Replaces the findings that only say that such a device is disarmed with one that names its
+   * build.
+   */
   void explain(List<Finding> findings) {
     Ring ring = shares.ring();
     List<String> armed =

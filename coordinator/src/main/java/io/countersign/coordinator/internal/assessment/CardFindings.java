@@ -67,7 +67,10 @@ final class CardFindings {
             .orElseGet(() -> unlock(name)));
   }
 
-  /** Returns a step for each person of a quorum. They pass on the file of consents. */
+  /**
+   * Returns the steps that unlock a held card: each person of a quorum adds their consent to one
+   * file.
+   */
   private List<Step> unlock(String name) {
     List<String> words = new ArrayList<>(List.of(name, "--card", "CARD"));
     if (!Cures.isLocal(ring)) {
@@ -101,7 +104,10 @@ final class CardFindings {
     return people.size() < need ? List.of() : people;
   }
 
-  /** A card file needs no node and no invitation, so it can be made whatever else was lost. */
+  /**
+   * Returns the steps that replace a lost card with a card file. A file needs no node and no
+   * invitation, so it can be made whatever else was lost.
+   */
   private List<Step> replace(String name, String nodes) {
     List<Step> steps = new ArrayList<>();
     if (shares.margin(ring.swa()).spare() < 0) {

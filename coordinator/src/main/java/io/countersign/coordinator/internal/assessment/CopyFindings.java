@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The rules for the devices' copies of an authority's certificates. */
+/**
+ * Reports the findings from comparing a CA database with the devices' copies of its certificates,
+ * such as lost certificates or devices that keep no copies.
+ */
 final class CopyFindings {
   private static final String RESTORED = "the coordinator was restored or replaced";
 

@@ -8,7 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The rules for the servers of the coordinators' PostgreSQL database. */
+/**
+ * Finds problems of the coordinators' PostgreSQL servers: silence, replication lag and expiring
+ * certificates.
+ */
 public final class DatabaseFindings {
   private static final Duration NOTICE = Duration.ofDays(30);
   private static final long LAG_BYTES = 64L << 20;

@@ -2,7 +2,10 @@ package io.countersign.coordinator.internal.assessment;
 
 import java.util.List;
 
-/** The JSON of {@code GET /v1/database}. An embedded journal has no members. */
+/**
+ * The state of the coordinators' PostgreSQL servers; the JSON of {@code GET /v1/database}. An
+ * embedded journal has no members.
+ */
 public record DatabaseView(List<Member> members) {
   public static final DatabaseView NONE = new DatabaseView(List.of());
   public static final String PRIMARY = "primary";

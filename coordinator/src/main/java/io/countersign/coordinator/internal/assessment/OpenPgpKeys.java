@@ -13,6 +13,8 @@ public record OpenPgpKeys(List<Key> keys) {
   public static final OpenPgpKeys NONE = new OpenPgpKeys(List.of());
 
   /**
+   * The OpenPGP identity and validity of one ring key.
+   *
    * @param primary the fingerprint of its primary key, which may be its own
    * @param expires the earlier of its own end and its primary's, in seconds since 1970; 0 for never
    */

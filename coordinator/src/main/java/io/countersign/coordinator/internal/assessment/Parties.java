@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Gives each party and card of the record a state. Without evidence, that is unknown. */
+/**
+ * Derives the state of each party and card in the record, for {@code status}. A party of which
+ * nothing is reported is unknown.
+ */
 final class Parties {
   private final Ring ring;
   private final Optional<StatusView> status;
@@ -87,11 +90,14 @@ final class Parties {
         .flatMap(one -> one.devices().stream())
         .filter(one -> one.name().equals(name))
         .findFirst()
-        .map(one -> new Sign(name, word(one), one.lastAnswerMillis(), one.reason()));
+        .map(one -> new Sign(name, deviceState(one), one.lastAnswerMillis(), one.reason()));
   }
 
-  /** The status calls a device up as long as it can use any share. */
-  private static String word(StatusView.DeviceView device) {
+  /**
+   * Returns a device's state, or the alarm that qualifies it. The status alone calls a device up as
+   * long as it can use any share.
+   */
+  private static String deviceState(StatusView.DeviceView device) {
     return Stream.of(DeviceCondition.values())
         .map(DeviceCondition::label)
         .filter(label -> List.of(Sign.UP, "no-shares").contains(device.state()))

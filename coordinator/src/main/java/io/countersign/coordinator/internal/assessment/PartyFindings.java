@@ -28,7 +28,7 @@ public final class PartyFindings {
 
   private Optional<Finding> of(PartyState party) {
     return switch (Role.ofLabel(party.role())) {
-      // DeviceFindings has these, because a device answers only through its message server.
+      // DeviceFindings covers both, because a device answers only through its message server.
       case DEVICE, MESSAGE_SERVER -> Optional.empty();
       case REQUESTER -> Optional.empty();
       case AGENTS ->
@@ -83,7 +83,8 @@ public final class PartyFindings {
   }
 
   /**
-   * Returns what the silent ones among a guard's parties mean for the devices, after a semicolon.
+   * Returns a clause, with its leading semicolon, that names the devices that are disarmed or one
+   * loss away from it; empty if there are none.
    */
   private String effect(
       PartyState party,

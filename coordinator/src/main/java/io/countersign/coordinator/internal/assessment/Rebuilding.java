@@ -7,11 +7,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The cure for nodes whose files are lost with no backup: new keys at the same addresses. */
+/**
+ * Builds the steps that {@code status} advises for nodes whose files are lost with no backup. The
+ * steps give the nodes new keys at the same addresses.
+ */
 public final class Rebuilding {
   private Rebuilding() {}
 
-  /** Returns true for an unrevoked node. A device must be that of a site with one host. */
+  /**
+   * Returns true if a node can be rebuilt in place. It must be unrevoked, and a device must belong
+   * to a site with one host.
+   */
   public static boolean isPossible(Ring ring, Ring.Party node) {
     return !node.revoked()
         && node.role() != Role.REQUESTER
@@ -105,7 +111,7 @@ public final class Rebuilding {
     return steps;
   }
 
-  /** Returns the step that has a record list an interim coordinator. */
+  /** Returns the step that adds an interim coordinator to the ring's record. */
   static Step listing(Ring ring, String interim) {
     String address = ring.party(interim).orElseThrow().address();
     boolean rebuilt =

@@ -1,10 +1,10 @@
 package io.countersign.coordinator.internal.assessment;
 
 /**
- * The latest evidence of one party.
+ * A party's last observed state: its latest sign of life.
  *
- * @param millis its age; -1 if there is none
- * @param detail what the state leaves out; may be empty
+ * @param millis the age of the observation; -1 if there is none
+ * @param detail an explanation of the state; may be empty
  */
 public record Sign(String name, String state, long millis, String detail) {
   public static final String UP = "up";

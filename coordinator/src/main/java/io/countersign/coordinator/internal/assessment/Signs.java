@@ -6,11 +6,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The evidence of the parties that a status leaves out; the JSON of {@code GET /v1/signs}. */
+/**
+ * The last observed states of the parties that {@code GET /v1/status} leaves out; the JSON of
+ * {@code GET /v1/signs}.
+ */
 public record Signs(List<Sign> signs) {
   public static final Signs NONE = new Signs(List.of());
 
-  /** Returns a copy in which these replace any of the same parties. */
+  /** Returns a copy in which the given signs replace those of the same parties. */
   public Signs with(List<Sign> better) {
     Set<String> names = better.stream().map(Sign::name).collect(Collectors.toSet());
     return new Signs(

@@ -5,7 +5,10 @@ import io.countersign.protocol.evidence.Ring;
 import java.util.List;
 import java.util.Optional;
 
-/** The steps that open a key's locks at some devices. A role may need another holder first. */
+/**
+ * Builds the steps that {@code status} advises for opening a key's locked shares. If too few
+ * different people could answer, a role first gets another holder.
+ */
 final class UnlockCure {
   private UnlockCure() {}
 
@@ -20,7 +23,9 @@ final class UnlockCure {
     return List.of(handOverRole(shares, key, stuck.get(0)), unlock);
   }
 
-  /** Pairs a role and a person, neither of whom counts towards the lock so far. */
+  /**
+   * Returns the step that gives a role to a person, where neither counts towards the lock so far.
+   */
   private static Step handOverRole(Shares shares, Ring.KeySet key, String device) {
     Delegations delegations = shares.ring().policy().delegations();
     List<String> cards = shares.lock(key, device).orElseThrow().agents();

@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 
-/** The devices and the database of a running coordinator. */
+/**
+ * Connects a {@link CopyExchange} to the devices, CA database and audit log of a running
+ * coordinator.
+ */
 record ConnectedParties(DeviceCalls calls, CaThreads threads, ChainAudit audit)
     implements CopyParties {
   @Override

@@ -35,10 +35,16 @@ final class CopyExchange {
   private static final Duration SILENCE = Duration.ofSeconds(3);
   private static final Duration ROUTINE = Duration.ofMinutes(1);
 
-  /** Less than a survey waits. */
+  /**
+   * The longest wait for devices. It is shorter than the timeout of the status query that may be
+   * waiting.
+   */
   private static final Duration PATIENCE = Duration.ofSeconds(2);
 
-  /** No single device can then hide a certificate, or plant a chain. */
+  /**
+   * The fewest devices that must have a copy, so that no single device can hide a certificate or
+   * plant a chain.
+   */
   private static final int WITNESSES = 2;
 
   private static final int SHOWN_PER_DEVICE = 5;
@@ -64,7 +70,10 @@ final class CopyExchange {
     this.clock = clock;
   }
 
-  /** Compares a device when it returns or takes a record, and otherwise now and then. */
+  /**
+   * Handles a device's status report. Compares its copies if it was down, has a new record, or was
+   * last compared a minute ago.
+   */
   void reported(String device, long record) {
     Instant now = clock.instant();
     Heard before = heard.get(device);
@@ -89,7 +98,10 @@ final class CopyExchange {
     }
   }
 
-  /** Completes when enough devices have what is new, or have had their time. It never fails. */
+  /**
+   * Sends new certificates to the devices. Completes when enough have stored them, or after {@link
+   * #PATIENCE}. Never fails.
+   */
   CompletionStage<Boolean> deposit(Ring.KeySet key) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     AtomicInteger lacking = new AtomicInteger(witnesses(key));
@@ -108,13 +120,16 @@ final class CopyExchange {
         running.add(run);
       }
     }
-    patiently(running).thenAccept(done::complete);
+    awaitBriefly(running).thenAccept(done::complete);
     return done;
   }
 
-  /** Compares the devices that are up, and says how far that has come after a short time. */
+  /**
+   * Compares the database with the devices that are up, and returns the result so far after at most
+   * {@link #PATIENCE}.
+   */
   CompletionStage<CopyStanding> standing(Ring.KeySet key) {
-    return patiently(up(key).stream().map(one -> compare(key, one)).toList())
+    return awaitBriefly(up(key).stream().map(one -> compare(key, one)).toList())
         .thenCompose(done -> parties.lookUp(database -> report(database, key)));
   }
 
@@ -199,7 +214,7 @@ final class CopyExchange {
     return Math.max(threshold, Math.min(WITNESSES, ring.inForce(Role.DEVICE).size()));
   }
 
-  private CompletionStage<Boolean> patiently(List<? extends CompletionStage<?>> running) {
+  private CompletionStage<Boolean> awaitBriefly(List<? extends CompletionStage<?>> running) {
     CompletableFuture<Boolean> done =
         CompletableFuture.allOf(
                 running.stream()

@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * One line of a device's copies. The name comes last, so that a torn line names no entry.
+ * One certificate or chain in a device's file of copies: its Base64, a space and its name. The name
+ * comes last, so that a partly written line names no entry.
  *
  * @param name {@code TYPE-NAME.} for a certificate, and {@code chain-TIME-HASH.} for a chain
  */
@@ -18,7 +19,10 @@ record CopyLine(String name, Octets value) {
       Pattern.compile("(x509|ssh)-" + CaStorage.NAME + "\\.");
   private static final Pattern CHAIN = Pattern.compile("chain-[0-9]{18}-[0-9a-f]{64}\\.");
 
-  /** Interned, because the comparisons with all devices hold the same names. */
+  /**
+   * Returns the name of a certificate's line. It is interned, because the comparisons with all
+   * devices hold the same names.
+   */
   static String nameOf(CertificateType type, String entry) {
     return (type.label() + "-" + entry + ".").intern();
   }
@@ -70,7 +74,10 @@ record CopyLine(String name, Octets value) {
     }
   }
 
-  /** The first line feed ends a torn line. */
+  /**
+   * Returns the text to append. It begins with a line feed, which ends any partly written line
+   * before it.
+   */
   String text() {
     return "\n" + Base64.getEncoder().encodeToString(value.toByteArray()) + " " + name + "\n";
   }

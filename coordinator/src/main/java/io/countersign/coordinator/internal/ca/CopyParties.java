@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongFunction;
 
-/** The collaborators of a {@link CopyExchange}. */
+/**
+ * The access that a {@link CopyExchange} has to devices, the CA database, the audit log and a
+ * timer.
+ */
 interface CopyParties {
   CompletionStage<CopiesKept> call(String device, LongFunction<CopyMessage> message);
 

@@ -34,12 +34,17 @@ final class CopyScan {
   private final BitSet copied = new BitSet();
   private final TreeMap<String, CopyLine> chains = new TreeMap<>();
 
-  /** Set if a serial number that was used twice is involved: names then prove nothing. */
+  /**
+   * True once a reused serial number is seen. Equal names then do not imply equal certificates, so
+   * all pages are fetched.
+   */
   private boolean ambiguous;
 
   private long pagesLeft = 4 * CopiesKept.MAX_BYTES / CopiesKept.PAGE_BYTES;
 
   /**
+   * The outcome of a complete scan.
+   *
    * @param size of the device's file
    * @param lacking the stored certificates of which the device has no copy
    * @param chains its latest chains for the key
@@ -53,7 +58,9 @@ final class CopyScan {
   }
 
   /**
-   * @param stored {@link CopiedEntries#names}
+   * Prepares a scan.
+   *
+   * @param stored the database's sorted names, from {@link CopiedEntries#names}
    */
   CopyScan(
       CopyParties parties,
@@ -132,7 +139,10 @@ final class CopyScan {
     return wanted;
   }
 
-  /** Each certificate is a task of its own, so that other scans and signing go on meanwhile. */
+  /**
+   * Fetches a page, and restores its named entries. Each is a separate task, so that other scans
+   * and signing go on meanwhile.
+   */
   private CompletionStage<Boolean> fetch(long position, Set<String> names) {
     return page(position, /* namesOnly= */ false)
         .thenCompose(

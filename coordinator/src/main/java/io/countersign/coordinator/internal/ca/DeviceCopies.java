@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps one device's copies of one key equal to the database. It scans them at first, and again if
- * either side has changed in another way; otherwise it only sends what is new. Thread-safe.
+ * Synchronizes one device's copies of one key's certificates with the CA database. Scans all copies
+ * at first, and again after an unexpected change on either side; otherwise only sends new
+ * certificates. Thread-safe.
  */
 final class DeviceCopies {
   private static final Logger LOG = LoggerFactory.getLogger(DeviceCopies.class);
@@ -110,9 +111,9 @@ final class DeviceCopies {
   }
 
   /**
-   * Runs after the present run. Callers share one that has not started.
+   * Queues a synchronization after the current one. Callers share a run that has not started.
    *
-   * @return never fails; true if the device is in step
+   * @return a stage that never fails; true if the device's copies match the database
    */
   synchronized CompletionStage<Boolean> run() {
     if (!queued) {
@@ -154,7 +155,10 @@ final class DeviceCopies {
     return failure.getCause() instanceof CopyScan.NotKept ? State.FAILING : State.SILENT;
   }
 
-  /** Asks first, so that nothing is listed for a device that cannot answer. */
+  /**
+   * Compares all the device's copies with the database. Probes the device first, so that the
+   * database is not listed for one that cannot answer.
+   */
   private CompletionStage<Boolean> scan(String generation) {
     size = UNKNOWN;
     unsent.clear();
@@ -194,7 +198,10 @@ final class DeviceCopies {
                     }));
   }
 
-  /** Returns false if the device's file is not as it was left. */
+  /**
+   * Sends the unsent certificates. Returns false if the device's file has an unexpected size, and
+   * so needs a scan.
+   */
   private CompletionStage<Boolean> send() {
     return parties
         .lookUp(this::batch)
@@ -217,7 +224,10 @@ final class DeviceCopies {
                         }));
   }
 
-  /** Returns the size of the device's file afterwards. */
+  /**
+   * Appends lines to the device's file, and returns its new size. With no lines, only asks for the
+   * size.
+   */
   private CompletionStage<Long> append(Octets lines) {
     return parties
         .call(

@@ -5,7 +5,10 @@ import akka.actor.ClassicActorSystemProvider;
 import akka.actor.ExtendedActorSystem;
 import io.countersign.protocol.evidence.EvidenceException;
 
-/** Holds the reader of certificates that a node gives its coordinator. Thread-safe. */
+/**
+ * An Akka extension through which the node gives its coordinator a parser of OpenPGP certificates,
+ * which this module lacks. Thread-safe.
+ */
 public final class OpenPgpReading implements akka.actor.Extension {
   private static final Id ID = new Id();
 

@@ -17,8 +17,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The OpenPGP certificates of a ring's keys, by the hash of the public key. A certificate only
- * grows, so that no requester can drop a revocation. Only one thread may write.
+ * Stores the OpenPGP certificates of a ring's keys, by the hash of the public key. An upload is
+ * merged with the stored certificate, so that it cannot drop a revocation; replacing one needs the
+ * right to the admin key. Only one thread may write.
  */
 public record OpenPgpStore(CaStorage storage, Ring ring, Log log) {
   public static final String CHECK = "openpgp:certificate";
@@ -47,7 +48,7 @@ public record OpenPgpStore(CaStorage storage, Ring ring, Log log) {
     Map<String, Entry> read(Octets copies);
   }
 
-  /** Takes each change before it is stored. */
+  /** Writes each change to the audit log before it is stored. */
   @FunctionalInterface
   public interface Log {
     void storing(Ring.KeySet key, Octets certificate, String requester) throws IOException;
@@ -96,7 +97,8 @@ public record OpenPgpStore(CaStorage storage, Ring ring, Log log) {
   }
 
   /**
-   * Stores a certificate for a key, and for each other key in it whose identity that keeps.
+   * Stores a certificate for a key. Other ring keys in the certificate get it too, unless that
+   * would change their OpenPGP identity.
    *
    * @param replace true to drop what is stored for the key
    * @throws EvidenceException if it is refused

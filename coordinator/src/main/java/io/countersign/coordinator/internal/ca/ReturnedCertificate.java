@@ -14,13 +14,16 @@ import java.util.Optional;
 import org.bouncycastle.asn1.x509.TBSCertificate;
 
 /**
- * A certificate from a device, which the key has signed and whose unsigned bytes are those that a
- * coordinator writes.
+ * A certificate that a device returned to refill the CA database, after verification: the key has
+ * signed it, and its unsigned parts are encoded as a coordinator writes them.
  *
  * @param content its signed part
  */
 record ReturnedCertificate(CertificateType type, Octets encoded, Octets content) {
-  /** Returns empty for anything else. */
+  /**
+   * Returns the certificate if the key signed it and its encoding is the coordinator's; otherwise
+   * empty.
+   */
   static Optional<ReturnedCertificate> verified(
       Ring.KeySet key, CertificateType type, Octets encoded) {
     try {

@@ -42,7 +42,10 @@ final class SharedListings {
             });
   }
 
-  /** Call it after a certificate is stored, and before any {@link DeviceCopies} is told. */
+  /**
+   * Stops sharing the key's running listings, which may lack a new certificate. Call it after one
+   * is stored, and before any {@link DeviceCopies} is told.
+   */
   void outdate(Ring.KeySet key) {
     running.keySet().removeIf(source -> source.serial().equals(key.serial()));
   }

@@ -61,7 +61,10 @@ final class RequestAnswers {
     waiters.answer(true, () -> found(stored));
   }
 
-  /** Around a resharing, the step may have seen another epoch, with other device indices. */
+  /**
+   * Publishes the request's state after a step, and answers the callers whose wait is over. The
+   * quorum is recomputed if a resharing has changed the epoch, and with it the device indices.
+   */
   void after(RequestState stored, RequestCore.Step step) {
     RequestState current = current(stored);
     boolean sameEpoch =
@@ -85,7 +88,10 @@ final class RequestAnswers {
     return shown.found(current, steps.progress(), steps.quorumView(current));
   }
 
-  /** Returns a waiting request under its key's present devices, which no event tells it of. */
+  /**
+   * Returns the state with the key's current devices, unless an attempt is running. A waiting
+   * request gets no event when its key is reshared.
+   */
   RequestState current(RequestState stored) {
     return stored.running() ? stored : stored.revised(parts.core().ring());
   }

@@ -33,12 +33,18 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Looks at one server of the database's URL. It needs no right beyond connecting. */
+/**
+ * Reads the replication state and certificate expiry of one PostgreSQL server in the coordinator's
+ * database URL. It needs no privilege beyond connecting.
+ */
 final class DatabaseProbe {
   private static final int SECONDS = 3;
   private static final int SSL_REQUEST = 80877103;
 
-  /** Any user sees the receiver's row, though not its columns. */
+  /**
+   * Queries the server's role and log position. Only the existence of the WAL receiver's row is
+   * tested, because its columns need privileges.
+   */
   private static final String STATE =
       """
       SELECT pg_is_in_recovery(), EXISTS (SELECT FROM pg_stat_wal_receiver),
@@ -97,7 +103,7 @@ final class DatabaseProbe {
     return new Member(address(), DatabaseView.SILENT, "no answer in time", 0, 0, 0);
   }
 
-  /** Blocks. */
+  /** Connects to the server, and returns its state. Blocks. */
   Member look() {
     String mode =
         settings.getProperty(
@@ -125,7 +131,10 @@ final class DatabaseProbe {
     }
   }
 
-  /** The driver shows no certificate, so this begins a handshake of its own, and breaks it off. */
+  /**
+   * Returns the server's certificate chain, or an empty list. The JDBC driver does not expose it,
+   * so this starts a TLS handshake and aborts it.
+   */
   private List<X509Certificate> presented() {
     Refusing seen = new Refusing(new ArrayList<>());
     try (Socket plain = new Socket()) {

@@ -14,12 +14,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Looks at the servers of a coordinator's database when asked, but not often. Thread-safe. */
+/**
+ * Probes the coordinator's PostgreSQL servers on demand, and caches the result for ten seconds.
+ * Thread-safe.
+ */
 public final class DatabaseWatch implements Extension {
   private static final Id ID = new Id();
   private static final Duration FRESH = Duration.ofSeconds(10);
 
-  /** Less than a survey waits. */
+  /**
+   * The timeout of a probe. It is shorter than that of the status query that waits for the result.
+   */
   private static final long SECONDS = 3;
 
   private final List<DatabaseProbe> probes;
@@ -39,7 +44,10 @@ public final class DatabaseWatch implements Extension {
     return ID.get(system.classicSystem());
   }
 
-  /** Returns a stage that never fails. */
+  /**
+   * Returns the servers' states. The stage never fails: a server that does not answer is reported
+   * as silent.
+   */
   public synchronized CompletionStage<DatabaseView> view() {
     if (System.nanoTime() - due >= 0) {
       due = System.nanoTime() + FRESH.toNanos();

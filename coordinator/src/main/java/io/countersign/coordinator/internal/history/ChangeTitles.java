@@ -6,8 +6,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * The source of the sentences that say what changes of the ring do. They come from the records and
- * are not stored, so entries of earlier releases have them too. One thread calls it at a time.
+ * Supplies the history's one-line descriptions of ring changes. They are derived from the records
+ * and not stored, so entries of earlier releases have them too. Called by one thread at a time.
  */
 public interface ChangeTitles {
   ChangeTitles NONE = new ChangeTitles() {};
@@ -18,6 +18,8 @@ public interface ChangeTitles {
   }
 
   /**
+   * Returns the description of a change, if it is known.
+   *
    * @param entry of a request for a record
    * @param content reads the proposed record from the journal
    */

@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A device that claims to have configuration records which this coordinator lacks: the open
- * question to it, and its last answer, unverified. An answer without a question is dropped, so that
- * a device cannot keep the coordinator busy. Not thread-safe.
+ * Tracks the fetching of configuration records from one device that claims to be ahead of this
+ * coordinator. Holds the pending question and the last answer, unverified. An unrequested answer is
+ * dropped, so that a device cannot keep the coordinator busy. Not thread-safe.
  */
 final class DeviceAhead {
   /** The format version from which devices answer {@link DeviceProtocol.AskRecord}. */
   private static final int SERVES_RECORDS = 4;
 
-  /** The same for {@link RecordRange.AskRecords}. */
+  /** The format version from which devices answer {@link RecordRange.AskRecords}. */
   private static final int SERVES_RANGES = 5;
 
   private final String name;
@@ -77,7 +77,7 @@ final class DeviceAhead {
     return true;
   }
 
-  /** Like {@link #answered(String)}. */
+  /** Keeps a range of records, and returns false if it was not awaited or is too long. */
   boolean answered(DeviceProtocol.NextRecords range) {
     if (!awaitsRange || range.records().size() > RecordRange.MAX_RECORDS) {
       return false;

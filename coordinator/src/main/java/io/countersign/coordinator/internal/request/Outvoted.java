@@ -5,11 +5,17 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import java.util.List;
 
-/** Keeps the dissent of a site whose build differs from that of enough others. */
+/**
+ * Records a refusal for a rebuilder whose build differs while enough other sites approve, so that
+ * the history and the evidence show the disagreement.
+ */
 final class Outvoted {
   private Outvoted() {}
 
-  /** Returns true if there are rebuilders. All are asked, so that each site compares. */
+  /**
+   * Returns true if any of the approvers is a rebuilder for the request's key. All are then asked,
+   * so that each site compares its build.
+   */
   static boolean couldBeAmong(TransitionBuilder step, List<Ring.Agent> agents) {
     return agents.stream()
         .anyMatch(
@@ -18,7 +24,8 @@ final class Outvoted {
   }
 
   /**
-   * Makes it a refusal, for the history and the evidence, once the request does not need that site.
+   * Emits {@code AgentDeclined} for each rebuilder that reported a differing build, once the
+   * request has enough quorums without that rebuilder's device.
    */
   static void record(TransitionBuilder step) {
     step.progress()

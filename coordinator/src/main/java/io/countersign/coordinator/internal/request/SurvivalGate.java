@@ -31,8 +31,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Holds a request for a record until {@link Survival} finds no risk that the request does not
- * accept. Every attempt to sign a record passes it, whoever requested that.
+ * Delays the signing of a ring change until the remaining devices and cards are proven to suffice
+ * for each key, as {@link Survival} decides. Keys named by {@code --lose-key} are exempt. The gate
+ * applies to every attempt to sign a record, whoever requested it.
  */
 public final class SurvivalGate {
   private final Ring ring;
@@ -59,7 +60,10 @@ public final class SurvivalGate {
             .stream());
   }
 
-  /** An automatic record only carries out one that has passed. */
+  /**
+   * Returns the proposed configuration, if the gate applies to the request. Automatic records are
+   * exempt, because they only carry out a change that has passed.
+   */
   private static Optional<Configuration> proposed(RequestState stored, Ring ring) {
     SigningRequest request = stored.resolved().request();
     return stored.isOpen()
@@ -89,7 +93,10 @@ public final class SurvivalGate {
         .with(name -> ring.agent(name).filter(proved).isPresent(), Signs.Sign.SHOWN);
   }
 
-  /** A delegate's approval proves the delegate's card, and not the principal's. */
+  /**
+   * Returns the approvers whose own cards signed for the request. A delegate's approval proves the
+   * delegate's card, not the principal's.
+   */
   private static Set<String> signers(RequestState stored, QuorumView view) {
     return stored.approvals().values().stream()
         .flatMap(given -> given.values().stream())

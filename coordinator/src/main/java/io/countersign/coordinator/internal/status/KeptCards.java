@@ -10,7 +10,10 @@ import java.util.Optional;
 
 /** Judges a person's card by the reports of the nodes that hold or serve its key. */
 public final class KeptCards {
-  /** One usable copy suffices, and a card is lost only if every node says so. */
+  /**
+   * The order in which the nodes' reports prevail: one usable copy suffices, and a card is lost
+   * only if every node says so.
+   */
   private static final List<String> BEST_FIRST =
       List.of(Sign.UP, Sign.UNKNOWN, Sign.LOCKED, Sign.DOWN, Sign.LOST);
 
@@ -23,7 +26,10 @@ public final class KeptCards {
         .min(Comparator.comparing(sign -> BEST_FIRST.indexOf(sign.state())));
   }
 
-  /** Returns true for a kept card of which each of its keepers among these nodes has no key. */
+  /**
+   * Returns true if nodes keep the card's key, and all of them that are in {@code nodes} report it
+   * lost.
+   */
   public static boolean isLostAt(List<String> nodes, Ring ring, Health health, Ring.Agent card) {
     List<String> keepers = ring.policy().delegations().trustedBy(card.name());
     return !keepers.isEmpty()

@@ -72,7 +72,10 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
                     ""));
   }
 
-  /** Only devices hear these nodes. One is silent once it no longer counts for a guard. */
+  /**
+   * Returns the state of a heartbeat source or satellite, from the reports of the devices that it
+   * guards. A device no longer hears it once the silence exceeds the guard's limit.
+   */
   private Sign heard(
       String name, Function<GuardPolicy, List<String>> members, Function<GuardPolicy, Long> limit) {
     List<GuardPolicy> guards =

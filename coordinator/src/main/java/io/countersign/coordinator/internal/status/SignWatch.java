@@ -7,7 +7,10 @@ import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import java.util.function.Supplier;
 
-/** Gives a coordinator's API what its probes have shown. Thread-safe. */
+/**
+ * An Akka extension through which the HTTP API reads the party states that the coordinator's probes
+ * have found. Thread-safe.
+ */
 public final class SignWatch implements Extension {
   private static final ExtensionId<SignWatch> ID =
       new ExtensionId<>() {

@@ -18,13 +18,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * The commands that wait while an event-sourced actor writes or recovers. Akka 2.8.5 empties its
- * stashes by recursion, which overflows the stack. It drops what does not fit into them, and leaves
- * commands in them after a failed write of several events. So Akka gets a command only when it has
- * no reason to stash it.
+ * Queues commands while an event-sourced actor writes or recovers, in place of Akka's stashes. Akka
+ * 2.8.5 empties those by recursion, which overflows the stack. It also drops what does not fit, and
+ * leaves commands stashed after a failed write of several events. So Akka gets a command only when
+ * it has no reason to stash it.
  *
  * <p>An actor calls {@link #around}, {@link #handler} and {@link #recovered}, and never stashes.
- * Runs on its thread.
+ * Runs on the actor's thread.
  */
 public final class Backlog<M> {
   /** The result that a paused actor waits for. It overtakes the queue, so there must be few. */
@@ -39,13 +39,16 @@ public final class Backlog<M> {
             CALLS + " such calls of yours already wait for the coordinator's storage: try again",
             Replies.RETRY_AFTER);
 
-    /** A further call is answered with {@code Busy}. */
+    /** Returns the quota of an API caller, whose excess calls are answered with {@code Busy}. */
     public static Optional<Quota> ofCaller(
         String name, ActorRef<? super CoordinatorCommand.Busy> replyTo) {
       return Optional.of(new Quota(name, CALLS, () -> replyTo.tell(BUSY)));
     }
 
-    /** A further message is lost, as it might be on the network. */
+    /**
+     * Returns the quota of a node, whose excess messages are dropped, as they might be on the
+     * network.
+     */
     public static Optional<Quota> ofNode(String name) {
       return Optional.of(new Quota(name, MESSAGES, () -> {}));
     }
@@ -124,7 +127,10 @@ public final class Backlog<M> {
     return idle && !queue.isEmpty() && !paused.getAsBoolean();
   }
 
-  /** Sees the journal's messages too, since the queue may move after any of them. */
+  /**
+   * Intercepts and queues the actor's commands. It sees the journal's messages too, because the
+   * actor may become idle after any of them.
+   */
   private final class Gate extends BehaviorInterceptor<Object, M> {
     private Gate() {
       super(Object.class);

@@ -6,20 +6,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The keys whose loss a request accepts. In a ring whose nodes may not read {@link
- * SigningRequest#loseKeys}, the note begins with them.
+ * Reads the keys that a request's {@code --lose-key} names. In a ring whose nodes may not read
+ * {@link SigningRequest#loseKeys}, they stand at the start of the request's note.
  */
 public final class AcceptedLoss {
   private static final Pattern IN_NOTE = Pattern.compile("May lose for good: ([\\w,-]+)\\.");
 
   private AcceptedLoss() {}
 
-  /** Returns the keys that let a record be signed without proof. */
+  /** Returns the keys whose survival need not be proven before the record is signed. */
   public static List<String> of(SigningRequest request) {
     return request.loseKeys().isEmpty() ? List.of() : List.of(request.loseKeys().split(",", -1));
   }
 
-  /** Returns the keys that a sheet names. */
+  /**
+   * Returns the keys to show to approvers as possibly lost, from the field or else from the note.
+   */
   public static List<String> shown(SigningRequest request) {
     Matcher noted = IN_NOTE.matcher(request.note());
     return request.loseKeys().isEmpty() && noted.lookingAt()

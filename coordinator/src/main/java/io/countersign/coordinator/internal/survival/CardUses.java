@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The signs of life that cards have given to this process, outside a record's own request.
- * Thread-safe.
+ * Remembers in memory when cards signed a call or a consent. Such a use proves that a card still
+ * exists, which a ring change may be waiting for. Thread-safe.
  */
 public final class CardUses implements Extension {
   private static final ExtensionId<CardUses> ID =

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether somebody is shown to be able to propose the next change. Whoever proposes this
- * one has shown it, so only giving up one's own right needs more.
+ * Checks that somebody can still propose a ring change after the present one. The present proposer
+ * has just proven that ability, so more proof is needed only if they give up their right, or if the
+ * admin key may lack a quorum without them.
  */
 public final class Proposers {
   private Proposers() {}
@@ -98,7 +99,10 @@ public final class Proposers {
         .anyMatch(one -> one.name().equals(name));
   }
 
-  /** A role or a console account has no card that a command could use. */
+  /**
+   * Returns the people who could propose a change with their card. Roles and console accounts have
+   * no card that a command could use.
+   */
   private static List<String> cards(Configuration content) {
     AccessPolicy policy = content.policy();
     return Roster.of(content).entitled(RingRecord.SWA).stream()

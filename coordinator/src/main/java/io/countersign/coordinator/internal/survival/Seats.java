@@ -18,7 +18,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One key's devices in a configuration, and the cards in force at each. */
+/**
+ * A view of one key in one configuration: its devices, their quorums and their usable approvers.
+ * {@link Survival} compares the views before and after a change.
+ */
 final class Seats {
   private final Configuration content;
   private final KeyRecord key;
@@ -41,7 +44,7 @@ final class Seats {
             .map(RingRecord.PartyEntry::name)
             .collect(Collectors.toSet());
     for (RingRecord.AgentEntry agent : content.record().agents()) {
-      // A card goes with the last node that holds or serves it.
+      // A held or served card is lost once none of its nodes remains.
       List<String> keepers = content.policy().delegations().trustedBy(agent.name());
       if (!agent.revoked() && (keepers.isEmpty() || keepers.stream().anyMatch(nodes::contains))) {
         userKeys.put(agent.name(), agent.userKey());

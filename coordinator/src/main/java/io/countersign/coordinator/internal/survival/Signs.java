@@ -21,13 +21,13 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The evidence that shares and cards exist.
+ * The evidence of which shares and cards still exist, from which {@link Survival} judges a change.
  *
- * @param devices the reports of those that answer now, under the current record
- * @param cards by the approver's name
+ * @param devices the reports of the devices that answer now, under the current record
+ * @param cards gives the state of an approver's card by name
  */
 public record Signs(Map<String, Report> devices, LocksView locks, Function<String, Sign> cards) {
-  /** The evidence of someone who has only the records. */
+  /** No evidence: every share and card is unknown. */
   public static final Signs NONE =
       new Signs(Map.of(), new LocksView(List.of()), name -> Sign.UNKNOWN);
 
@@ -102,7 +102,7 @@ public record Signs(Map<String, Report> devices, LocksView locks, Function<Strin
     return new Signs(devices, locks, name -> cards.getOrDefault(name, Sign.UNKNOWN));
   }
 
-  /** Returns a copy with a sign for those of some cards that had none. */
+  /** Returns a copy in which the matching cards have this sign, if they were unknown. */
   public Signs with(Predicate<String> names, Sign sign) {
     return new Signs(
         devices,

@@ -20,12 +20,13 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * Decides whether the devices and cards that remain after a change are shown to suffice.
+ * Decides whether each key is proven to stay usable with the devices and cards that remain after a
+ * ring change.
  *
- * <p>A key from which something is taken, or whose quorum, threshold, lock or owner consent demands
- * more, needs t devices, each with its share and a quorum of cards. If only cards go, it is also
- * enough that each device concerned keeps a quorum. No sign of a party that goes is read, so it can
- * neither help nor hinder.
+ * <p>A key is checked if it loses a device or a card, or if its quorum, threshold, lock or owner
+ * consent becomes stricter. It then needs t devices, each with its share and a quorum of cards. If
+ * only cards are removed, it is also enough that each device concerned keeps a quorum. Evidence
+ * from a party that is being removed is ignored, so that party can neither help nor hinder.
  */
 public final class Survival {
   private final Ring ring;
@@ -60,7 +61,10 @@ public final class Survival {
             .toList();
   }
 
-  /** Returns the keys that are not shown to survive a change, and the resharings that it orders. */
+  /**
+   * Returns a risk for each key that is not proven to survive the change, including any resharing
+   * that the change orders.
+   */
   public static List<Risk> risks(Ring ring, Configuration after, Signs signs) {
     return stages(ring, after, signs).values().stream()
         .flatMap(
@@ -79,7 +83,7 @@ public final class Survival {
 
   /** Returns the remaining devices whose lock on a key nobody can open after a change. */
   public static List<String> stranded(Ring ring, Configuration after, String key, Signs signs) {
-    Survival stage = atOnce(ring, after, key, signs);
+    Survival stage = immediateStage(ring, after, key, signs);
     return stage.thinned.stream()
         .filter(
             device ->
@@ -97,12 +101,12 @@ public final class Survival {
       if (before.key(name).isEmpty()) {
         continue;
       }
-      List<Survival> stages = new ArrayList<>(List.of(atOnce(ring, after, name, signs)));
+      List<Survival> stages = new ArrayList<>(List.of(immediateStage(ring, after, name, signs)));
       if (after.policy().custody().reshare(name).isPresent()) {
         stages.add(
             new Survival(ring, reshared(before, name), reshared(after, name), name, signs, true));
       }
-      stages.removeIf(stage -> !stage.needsMoreOfTheRest() && stage.thinned.isEmpty());
+      stages.removeIf(stage -> !stage.losesDeviceOrRaisesThreshold() && stage.thinned.isEmpty());
       if (!stages.isEmpty()) {
         byKey.put(name, stages);
       }
@@ -110,7 +114,7 @@ public final class Survival {
     return byKey;
   }
 
-  private static Survival atOnce(Ring ring, Configuration after, String key, Signs signs) {
+  private static Survival immediateStage(Ring ring, Configuration after, String key, Signs signs) {
     Configuration before = ring.configuration();
     boolean dealt =
         !before.key(key).map(KeyRecord::families).equals(after.key(key).map(KeyRecord::families));
@@ -126,7 +130,7 @@ public final class Survival {
         .orElse(content);
   }
 
-  private boolean needsMoreOfTheRest() {
+  private boolean losesDeviceOrRaisesThreshold() {
     return !leaving.isEmpty() || key.threshold() > before.threshold();
   }
 
@@ -190,14 +194,18 @@ public final class Survival {
 
   /** Returns true if the key survives on the shares and cards that have at least this sign. */
   private boolean suffices(Sign least) {
-    return (!needsMoreOfTheRest() && thinned.stream().allMatch(device -> hasQuorum(device, least)))
+    return (!losesDeviceOrRaisesThreshold()
+            && thinned.stream().allMatch(device -> hasQuorum(device, least)))
         || after.devices().stream()
                 .filter(device -> share(device).isAtLeast(least) && hasQuorum(device, least))
                 .count()
             >= key.threshold();
   }
 
-  /** A missing share counts here, because a backup may bring it back. */
+  /**
+   * Returns true if the device had enough cards for the key before the change. A missing share is
+   * ignored, because a backup may bring it back.
+   */
   private boolean couldServe(String device) {
     return !(before.isSelfGoverned() || isLocked(device))
         || before.count(openers(device), name -> true) >= openersNeeded(device);
@@ -220,7 +228,7 @@ public final class Survival {
     if (least == Sign.SHOWN && hasUnknownLock(device)) {
       return false;
     }
-    Sign enough = servesAllOfTheLeavers(device) ? Sign.UNKNOWN : least;
+    Sign enough = acceptsQuorumsOfLeavingDevices(device) ? Sign.UNKNOWN : least;
     Predicate<String> counts = name -> card(name).isAtLeast(enough);
     return (!needsNewQuorum(device)
             || after.count(after.approvers(device), counts) >= after.quorum(device))
@@ -229,9 +237,10 @@ public final class Survival {
   }
 
   /**
-   * Returns true if whoever could use a device that goes can use this one, so no card matters more.
+   * Returns true if every quorum of a leaving device is also a quorum of this one. The change then
+   * makes no card more critical, so cards need no proof.
    */
-  private boolean servesAllOfTheLeavers(String device) {
+  private boolean acceptsQuorumsOfLeavingDevices(String device) {
     List<String> usable = isLocked(device) ? remainingOpeners(device) : after.approvers(device);
     int need = Math.max(after.quorum(device), isLocked(device) ? openersNeeded(device) : 0);
     return thinned.isEmpty()
@@ -241,12 +250,18 @@ public final class Survival {
                 old -> usable.containsAll(before.approvers(old)) && need <= before.quorum(old));
   }
 
-  /** Otherwise the admin key can give the key new approvers, whatever cards are lost. */
+  /**
+   * Returns true if the key depends on the device's present cards. Otherwise the admin key can give
+   * it new approvers, whatever cards are lost.
+   */
   private boolean needsCards(String device) {
     return needsNewQuorum(device) || isLocked(device);
   }
 
-  /** A lock that is made after the change takes the new cards and the new quorum. */
+  /**
+   * Returns true if the device needs a quorum of its approvers after the change: the key governs
+   * itself, or a new lock will be made for those cards.
+   */
   private boolean needsNewQuorum(String device) {
     return after.isSelfGoverned() || (after.isLocked() && (dealt || demandsMore(device)));
   }
@@ -263,7 +278,10 @@ public final class Survival {
     return dealt || leaving.contains(device) ? Optional.empty() : signs.lock(key.name(), device);
   }
 
-  /** A lock keeps its cards and its quorum until it is next opened. */
+  /**
+   * Returns the approvers before the change who can open the device's lock, or all if there is
+   * none. A lock keeps its cards and quorum until it is next opened.
+   */
   private List<String> openers(String device) {
     Optional<LocksView.Share> lock = lock(device);
     return before.approvers(device).stream()
@@ -294,7 +312,10 @@ public final class Survival {
         .toList();
   }
 
-  /** A new card has signed its enrolment. */
+  /**
+   * Returns the evidence for a card. A new card counts as shown, because it has signed its
+   * enrolment.
+   */
   private Sign card(String name) {
     return isNew(name) ? Sign.SHOWN : signs.cards().apply(name);
   }

@@ -9,9 +9,15 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** The files that commands write without being given their names. Root accepts no others. */
+/**
+ * Lists the names of the files that each command writes by default. Under sudo, root delivers these
+ * and the outputs that the caller named, and refuses any other file from the service user.
+ */
 final class DefaultOutputs {
-  /** From a command's last words, in each spelling, to file names. WORD is a typed name. */
+  /**
+   * Maps a pattern for a command's last words to a pattern for its file names. WORD stands for any
+   * argument.
+   */
   private static final Map<String, String> NAMES =
       Map.ofEntries(
           entry("node new|join", "WORD\\.join"),

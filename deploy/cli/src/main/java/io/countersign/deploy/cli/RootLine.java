@@ -37,15 +37,16 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
- * A command that root typed. If it concerns the nodes of the Debian package, it runs as their user,
- * before anything of theirs is opened. Root only carries files and talks to systemd.
+ * Reruns a command that root typed as the service user, if it concerns the nodes of the Debian
+ * package. That happens before any of their files is opened. Root only copies files in and out, and
+ * calls systemd.
  */
 final class RootLine {
-  /** They make a ring of the caller's own, unless a home is named. */
+  /** Commands that create the caller's own ring, unless a home is named. */
   private static final Pattern OWN =
       Pattern.compile("(up|demo|lab|drill|bench|ceremony|ring (create|init|ceremony))( .*)?");
 
-  /** They do nothing without a card. */
+  /** Commands that always need a card. */
   private static final Pattern WITH_CARD =
       Pattern.compile(
           "approve|refuse|inbox|card .*|backup release|(request )?withdraw|(ring )?rehearse|.*satellite (on|off)");

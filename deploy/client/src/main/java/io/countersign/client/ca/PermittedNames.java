@@ -37,7 +37,10 @@ record PermittedNames(List<GeneralName> domains, List<GeneralName> ranges, boole
     return new PermittedNames(domains, ranges, given.contains(NONE));
   }
 
-  /** Given domains replace only a profile's domains, and given ranges only its ranges. */
+  /**
+   * Merges options into a profile's constraints. Given domains replace only its domains, and given
+   * ranges only its ranges.
+   */
   static List<String> replacing(List<String> profile, List<String> given) {
     Stream<String> kept =
         profile.stream()
@@ -57,7 +60,10 @@ record PermittedNames(List<GeneralName> domains, List<GeneralName> ranges, boole
     return new GeneralName(GeneralName.iPAddress, new DEROctetString(octets));
   }
 
-  /** A type of name that constraints do not mention is unlimited (RFC 5280, section 4.2.1.10). */
+  /**
+   * Returns true if DNS names are constrained and IP addresses are not. A type of name that
+   * constraints do not mention is unlimited (RFC 5280, section 4.2.1.10).
+   */
   boolean leavesAddressesOpen() {
     return !domains.isEmpty() && ranges.isEmpty() && !noAddresses;
   }

@@ -6,8 +6,9 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers earlier answers, so that a submission can name them as conditions instead of asking
- * again. The coordinator checks them each time. Thread-safe.
+ * Holds a client's state for conditional submissions ({@code ifRecord}, {@code ifGrants}): the
+ * coordinator's support for them, and the last list of grants. A condition saves a call before each
+ * signature, and the coordinator checks it each time. Thread-safe.
  */
 final class Conditions {
   /** A coordinator that reads records of this version takes conditions. */

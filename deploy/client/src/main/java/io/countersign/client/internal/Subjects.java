@@ -48,7 +48,10 @@ final class Subjects {
     return heard.taken();
   }
 
-  /** Every ring takes a request without a subject, so a failure is left to the submission. */
+  /**
+   * Asks the coordinator whether it accepts subjects; empty if that stays unknown. It throws
+   * nothing, because every ring accepts a request without a subject.
+   */
   private Optional<Boolean> announced() {
     try {
       byte[] body = coordinators.get("/v1/formats", Duration.ZERO);

@@ -7,8 +7,8 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Draws the faults that outlast the cluster's timeouts, of which the last removes a silent member
- * after about 90 s. Not thread-safe.
+ * Chooses a chaos drill's long outages, which outlast all the cluster's timeouts. The longest of
+ * those removes a silent member after about 90 s. Not thread-safe.
  */
 final class Outages {
   /** A kind of fault, and whether it hits a coordinator or a device. */

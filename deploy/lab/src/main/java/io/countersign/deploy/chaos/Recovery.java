@@ -11,8 +11,8 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 
 /**
- * Watches whether the ring becomes whole by itself. No fault runs meanwhile, because one that
- * restarts a node would cure it. Thread-safe.
+ * Checks in a chaos drill that the ring recovers by itself after a fault. No other fault runs
+ * meanwhile, because restarting a node could hide a failure to recover. Thread-safe.
  */
 final class Recovery {
   private static final Duration LIMIT = Duration.ofMinutes(2);

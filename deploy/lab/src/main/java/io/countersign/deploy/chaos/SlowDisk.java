@@ -39,7 +39,8 @@ final class SlowDisk implements FaultInjector {
       return SyncFaults.stall(ring.folder().node(node));
     }
     Client.Open open = accepted.get();
-    // Polls that overlap open a connection each. So many handshakes would outlast the stall.
+    // Open the connections first, with overlapping polls. So many handshakes would outlast the
+    // stall.
     poll(open, HOLD, CONNECT_GAP_MILLIS);
     ActiveFault stall = SyncFaults.stall(ring.folder().node(node));
     long record = client.seekDecisions(open);

@@ -29,7 +29,10 @@ final class Recoveries {
           "disk-full", Set.of(74),
           "io-error", Set.of(74));
 
-  /** A coordinator restarts to rejoin or to stand by, whichever node had the fault. */
+  /**
+   * The exit codes that a coordinator may always have: it restarts to rejoin or to stand by,
+   * whichever node had the fault.
+   */
   private static final Set<Integer> OF_A_COORDINATOR = Set.of(75, 76);
 
   private Recoveries() {}

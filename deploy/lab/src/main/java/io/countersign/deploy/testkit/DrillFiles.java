@@ -16,7 +16,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The ring's directory, in the form that the chaos drill's {@link Judge} reads. Thread-safe. */
+/**
+ * Records a test ring's requests and results in the files that the chaos drill's {@link Judge}
+ * reads. Thread-safe.
+ */
 final class DrillFiles {
   private final Path folder;
 

@@ -52,7 +52,10 @@ final class Network {
   private static final class Node {
     final EnvelopeOpener wiretap;
 
-    /** Grows at each start and stop, which loses the messages under way. */
+    /**
+     * The node's incarnation, which grows at each start and stop. Messages of an earlier one are
+     * dropped.
+     */
     volatile int life;
 
     volatile boolean cut;
@@ -63,7 +66,10 @@ final class Network {
     }
   }
 
-  /** One thread, which ends when it is idle. Actions block, so it is none of Akka's. */
+  /**
+   * Delivers messages on one thread, which ends when idle. It is not one of Akka's, because a
+   * test's actions block.
+   */
   private final Executor carrier =
       new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>());
 

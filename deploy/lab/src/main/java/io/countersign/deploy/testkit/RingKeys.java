@@ -47,7 +47,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The first record and the secrets of a ring of a chosen size, made of the simulator's primes. */
+/**
+ * Builds the first record, shares and cards of a test ring of a chosen size, from the simulator's
+ * published primes.
+ */
 final class RingKeys {
   static final String COORDINATOR = "coordinator";
   static final String REQUESTER = "requester";

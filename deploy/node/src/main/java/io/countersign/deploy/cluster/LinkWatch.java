@@ -49,7 +49,9 @@ final class LinkWatch {
 
   /** The connections to one peer. */
   private static final class Link {
-    /** Each with the number of connections that the peer has since opened for its answers. */
+    /**
+     * The open connections, each with the number that the peer has since opened for its answers.
+     */
     final Map<TlsConnection, Integer> established = new HashMap<>();
 
     /** Those that have not finished their TLS handshake, with the tick at which they began. */

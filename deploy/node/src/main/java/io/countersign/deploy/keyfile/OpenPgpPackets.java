@@ -29,7 +29,10 @@ final class OpenPgpPackets {
             && !PemBlock.contains(file, "PRIVATE KEY-----");
   }
 
-  /** A packet's first byte has its tag in one of two places (RFC 9580, section 4.2). */
+  /**
+   * Returns true if the file begins with a binary key packet. The first byte has the tag in one of
+   * two places (RFC 9580, section 4.2).
+   */
   private static boolean isBinary(byte[] file) {
     if (file.length == 0 || file[0] >= 0 || PemBlock.contains(file, "-----BEGIN ")) {
       return false;

@@ -72,7 +72,7 @@ final class NodeSystems {
     Config local =
         ConfigFactory.parseString("akka.actor.provider = local").withFallback(part.settings());
     shared.ifPresent(SharedNode::awaitTurn);
-    // The first two report that they are ready once they have bound their API or link.
+    // A coordinator, or a device behind a message server, reports readiness itself once it listens.
     if (config.role() == Role.COORDINATOR) {
       endOf(start(guardian.apply(cluster(settings)), part.settings(), settings)).join();
     } else if (config.isBehindMessageServer()) {
@@ -101,7 +101,7 @@ final class NodeSystems {
               cluster(settings).admit(context, forwarder, context.getSystem()::terminate);
               return Behaviors.empty();
             }),
-        // As it stops, it would print a warning for each connection, outside the form of the log.
+        // A stopping member would print an unformatted warning for each connection.
         ConfigFactory.parseString("akka.stdout-loglevel = OFF"),
         settings);
   }
@@ -157,7 +157,10 @@ final class NodeSystems {
     }
   }
 
-  /** Akka does not declare the exception with which it gives up binding. */
+  /**
+   * Creates the actor system, and declares the checked exception that Akka throws undeclared when
+   * it cannot bind.
+   */
   private ActorSystem<Void> create(Behavior<Void> guardian, ActorSystemSetup setup)
       throws TimeoutException {
     return ActorSystem.create(guardian, config.ring(), setup);

@@ -5,9 +5,12 @@ import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
 import java.util.List;
 
-/** The rules of a new ring's machine that approves everything. */
+/** The rules that let a trial ring's machine approver approve every request. */
 public final class TrialRules {
-  /** A rule without lists covers neither the admin key, changes of another key nor unwrapping. */
+  /**
+   * Allows every request. That takes three rules, because a rule with empty lists does not cover
+   * the admin key, changes of another key, or unwrapping.
+   */
   public static final List<MachineRule> EVERYTHING =
       List.of(
           new MachineRule(List.of(), List.of(), List.of(), List.of(), 0),

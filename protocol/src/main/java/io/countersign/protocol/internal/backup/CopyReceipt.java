@@ -12,7 +12,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A party's statement that it has read a whole file of a copy, or that no such file exists.
+ * A party's signed statement that it has read the whole file of a backup, or that no such file
+ * exists.
  *
  * @param ring SHA-256 of the ring's record 0, in hex
  * @param signer the copy's party, or a requester that may propose records
@@ -53,7 +54,10 @@ public record CopyReceipt(
     return read(text, ring, /* stored= */ false);
   }
 
-  /** As {@link #verified}, but a withdrawal that was accepted once outlasts its requester's key. */
+  /**
+   * Verifies a stored receipt. Unlike {@link #verified}, accepts a withdrawal under a requester's
+   * former key, so that replacing the key does not undo the withdrawal.
+   */
   static CopyReceipt stored(String text, Ring ring) {
     return read(text, ring, /* stored= */ true);
   }

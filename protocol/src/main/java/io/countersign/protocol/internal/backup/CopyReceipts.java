@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
-/** Each signer's latest valid receipt of each copy. Immutable. */
+/**
+ * The latest valid receipt from each signer for each backup. Receipts show that a listed backup's
+ * file exists. Immutable.
+ */
 public final class CopyReceipts {
   public static final CopyReceipts NONE = new CopyReceipts(List.of());
 
@@ -65,7 +68,10 @@ public final class CopyReceipts {
     return all.stream().map(Signed::text).toList();
   }
 
-  /** Returns true unless the copy has a receipt, or is a hot standby, which reports by itself. */
+  /**
+   * Returns true if no receipt confirms the backup's file. A hot standby needs none, because it
+   * reports by itself.
+   */
   public boolean lacks(CopyState copy) {
     return !copy.kind().equals(Custody.Copy.HOT_STANDBY)
         && all.stream()

@@ -4,16 +4,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a key's part of the CA database compares with the devices' copies. The lists name devices.
+ * The result of comparing a key's certificates in the CA database with the devices' copies.
  *
- * @param rebuilding those that have returned a lost certificate, and are not read to the end yet
- * @param unread those whose copies were not compared; empty while the others suffice
- * @param earlier those of a release that keeps no copies
- * @param failing those that cannot store or read copies
- * @param chainAt those that have a chain while the database has none
- * @param uncompared as {@code unread}, also while the others should suffice
+ * @param rebuilding devices that have returned a lost certificate, and are not read to the end yet
+ * @param unread devices whose copies were not compared; empty while the others suffice
+ * @param earlier devices of a release that keeps no copies
+ * @param failing devices that cannot store or read copies
+ * @param chainAt devices that have a chain while the database has none
+ * @param uncompared devices whose copies were not compared, even if the others suffice
  * @param damaged some certificates that the database lacks, as {@code TYPE SERIAL at DEVICE}, which
- *     a device names and cannot return. That is only its claim
+ *     a device claims to have had and cannot return
  * @param beganLate true if the key has signed its root, and no database or copy has that entry
  */
 public record CopyStanding(
@@ -29,7 +29,10 @@ public record CopyStanding(
       new CopyStanding(
           List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), List.of(), false);
 
-  /** Names the certificates that are said to be missing, if there are any. */
+  /**
+   * Returns a warning that names the missing certificates whose copies are damaged, if there are
+   * any.
+   */
   public Optional<String> loss() {
     return damaged.isEmpty()
         ? Optional.empty()
@@ -38,7 +41,10 @@ public record CopyStanding(
                 + String.join(", ", damaged));
   }
 
-  /** Says that certificates are missing of which nobody knows the number, if that is so. */
+  /**
+   * Returns a warning if the database is younger than the CA, and so lacks an unknown number of
+   * certificates.
+   */
   public Optional<String> gap() {
     return beganLate
         ? Optional.of(

@@ -17,7 +17,7 @@ import javax.net.SocketFactory;
  * frozen. The PostgreSQL driver creates this factory by its name.
  */
 public final class TimedSockets extends SocketFactory {
-  /** Callers poll with read timeouts that no write could meet. */
+  /** The shortest write timeout. Callers poll with read timeouts that no write could meet. */
   private static final int LEAST_MILLIS = 3000;
 
   private static final int PIECE = 64 * 1024;

@@ -16,12 +16,15 @@ import java.util.function.Supplier;
  * address even where no route leads to it. Methods may block. Thread-safe.
  */
 public final class HostRoutes {
-  /** This process's. */
+  /** The shared instance, which uses the real network and clock. */
   public static final HostRoutes SYSTEM = new HostRoutes(new Network(), System::nanoTime);
 
   static final Duration RECHECK = Duration.ofMinutes(5);
 
-  /** Where another machine may share the address, an outage must not long pass for no hairpin. */
+  /**
+   * The time after which a failed hairpin probe is repeated if another machine may share the public
+   * address. It is short, because the failure may have been an outage.
+   */
   static final Duration RECHECK_SHARED = Duration.ofSeconds(10);
 
   private final Network network;
@@ -30,8 +33,8 @@ public final class HostRoutes {
   private final Map<InetAddress, Hairpin> hairpins = new ConcurrentHashMap<>();
 
   /**
-   * True if NAT led this machine's connection to its public address back to it, and until when that
-   * counts.
+   * A cached probe result. {@code works} is true if NAT routes this machine's connections to its
+   * own public address back to it. {@code until} is the expiry, in nanoseconds.
    */
   private record Hairpin(boolean works, long until) {}
 
@@ -63,7 +66,10 @@ public final class HostRoutes {
     }
   }
 
-  /** Chooses for a bound socket, which has only one IP version unless it has bound a wildcard. */
+  /**
+   * Returns the host's address to use from a socket that is bound to {@code bound}. Prefers the
+   * socket's IP version, unless the socket has bound a wildcard.
+   */
   public InetAddress between(String bound, String host) throws UnknownHostException {
     List<InetAddress> all = network.addresses(host);
     if (all.size() == 1) {

@@ -1,4 +1,4 @@
-/** The choice among a host's addresses. */
+/** Chooses the address at which to reach a host that has several, or is behind NAT. */
 @NullMarked
 package io.countersign.protocol.internal.net;
 

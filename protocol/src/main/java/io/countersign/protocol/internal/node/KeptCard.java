@@ -20,7 +20,10 @@ public enum KeptCard {
     this.label = label;
   }
 
-  /** The serial keeps a report about an earlier card from counting for its successor. */
+  /**
+   * Returns this state as a node reports it. The card's serial is included, so that a report about
+   * a replaced card does not count for its successor.
+   */
   public String report(String serial) {
     return label + " " + serial;
   }

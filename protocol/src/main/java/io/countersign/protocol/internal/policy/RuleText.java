@@ -4,7 +4,7 @@ import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import java.util.List;
 
-/** The words that every listing of a machine's rule uses for {@link MachineRule#rebuilt}. */
+/** Describes {@link MachineRule#rebuilt} in words, so that all listings of a rule agree. */
 public final class RuleText {
   private RuleText() {}
 
@@ -13,7 +13,7 @@ public final class RuleText {
     return rule.rebuilt() && rule.purposes().isEmpty() ? Rebuilders.PURPOSES : rule.purposes();
   }
 
-  /** Returns the last clause of its description, or nothing. */
+  /** Returns the clause that ends the description of a rebuilder's rule; empty for other rules. */
   public static String build(MachineRule rule) {
     return rule.rebuilt() ? "; only files that its own site has built" : "";
   }

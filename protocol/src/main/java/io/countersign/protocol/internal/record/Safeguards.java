@@ -14,7 +14,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The safe settings that a new ring has by default, and what another ring lacks of them. */
+/**
+ * Finds which of a new ring's safe defaults a ring lacks, such as bound CI tokens and an operator
+ * linked to a person. Also turns the admin key's self-approval on when too few approvers remain.
+ */
 public final class Safeguards {
   /** The requester that a ring of sites starts with. */
   public static final String OPERATOR = "operator";
@@ -50,8 +53,9 @@ public final class Safeguards {
   }
 
   /**
-   * Returns the first person, who by default set the ring up, if the operator is linked to nobody
-   * and its keys can sign without them.
+   * Returns the person to suggest as the owner of the requester {@code operator}: the first in the
+   * record, who usually set the ring up. Empty if the operator is already linked, or its keys could
+   * not sign without that person.
    */
   public static Optional<String> likelyOperator(Ring ring) {
     return ring.policy()
@@ -94,8 +98,9 @@ public final class Safeguards {
   }
 
   /**
-   * Builds a change. One that takes away the admin key's spare approvers also turns its
-   * self-approval on, or one lost card would end the ring.
+   * Returns the configuration after a change. If the change takes away the admin key's spare
+   * approvers, self-approval is turned on too; otherwise one lost card would block all further
+   * changes.
    */
   public static Configuration survivable(RingChange change, Ring ring, Instant now) {
     Configuration plain = change.configuration(now);
@@ -108,7 +113,8 @@ public final class Safeguards {
     try {
       return withSelfApproval(change, ring, true).configuration(now);
     } catch (EvidenceException e) {
-      // Only a bare revocation may take another key below its quorum, and it cannot wait.
+      // Leave self-approval off: only a revocation that changes nothing else may take another key
+      // below its quorum, and a revocation is urgent.
       return plain;
     }
   }

@@ -13,8 +13,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file that a request of any release identifies: its subject, or else what its name holds. All
- * of it is the requester's claim.
+ * The file that a request claims to sign. It is read from the request's subject or, if there is
+ * none, parsed from the request's name. Nothing here is verified.
  *
  * @param size in bytes, or -1 if unknown
  * @param sha256 in hex, or empty if unknown
@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
  */
 public record NamedFile(
     String name, long size, String sha256, String format, Map<String, String> parameters) {
-  /** The formats by the words that they put after a file's name. */
+  /** Maps the words that follow a file's name in a request's name to the format. */
   private static final Map<String, String> FORMATS =
       Map.of(
           "OpenPGP signature", "openpgp",
@@ -33,7 +33,10 @@ public record NamedFile(
           "minisign", "minisign",
           "DSSE", "dsse");
 
-  /** The name of a batch ends with that of its first entry, and dots. */
+  /**
+   * Matches the format and parameters at the end of a request's name. In a batch's name, ", ..."
+   * may follow.
+   */
   private static final Pattern SUFFIX =
       Pattern.compile(
           "(?<=.) \\((?:("
@@ -41,13 +44,19 @@ public record NamedFile(
               + ")(?:, (\\d{4}-[-0-9T:]{14}Z), key ([0-9A-F]{40}))?|Authenticode: (.+))\\)"
               + "(?=(?:, \\.{3})?\\z)");
 
-  /** Returns nothing for a request that is not made from a file, such as a certificate's. */
+  /**
+   * Returns the file that a request names; empty if the request is not made from a file, as for a
+   * certificate.
+   */
   public static Optional<NamedFile> of(SigningRequest request) {
     return stated(request)
         .or(() -> of(request.purpose(), request.name(), request.size(), request.digest()));
   }
 
-  /** As the other overload, from the fields of a request without a subject. */
+  /**
+   * Returns the file that the fields of a request without a subject name; empty if its purpose
+   * signs no files.
+   */
   public static Optional<NamedFile> of(String purpose, String name, long size, String digest) {
     RequestKind kind = RequestKind.of(purpose);
     if (!kind.signsFiles()) {
@@ -88,7 +97,10 @@ public record NamedFile(
     return stated(request).map(NamedFile::name).orElseGet(() -> plain(request.name()));
   }
 
-  /** Returns what a title calls a request. It never names another file than the subject does. */
+  /**
+   * Returns a request's title: the file's name, or minisign's "trusted comment of" that name. So a
+   * title never names another file than the subject does.
+   */
   public static String title(String requestName, String fileName) {
     String plain = plain(requestName);
     return plain.equals("trusted comment of " + fileName) ? plain : fileName;
@@ -101,7 +113,7 @@ public record NamedFile(
 
   /** Returns one line, such as {@code app.rpm, 1234 bytes, SHA-256 ab..., format rpm}. */
   public String text() {
-    // A name must not pass for the facts after it.
+    // Quote an unusual name, so that it cannot imitate the size and hash that follow.
     String shown = name.matches("[\\w.@+~-]+") ? name : Remarks.quoted(name);
     return facts().isEmpty() ? shown : shown + ", " + facts();
   }

@@ -20,7 +20,10 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
-/** A card's side of an {@link UnlockOffer}. No device needs it. */
+/**
+ * Verifies a device's {@link UnlockOffer}, and computes a card's answer to it. Runs at the
+ * approver, never at a device.
+ */
 public final class OffersAtCard {
   private static final String CHECK = "unlock:offer";
 

@@ -9,7 +9,10 @@ import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/** The root keys of {@link DomainRoots}, as a crypto service asks for them and opens them. */
+/**
+ * Creates the {@link RingSecret}s with which a crypto service requests and opens its domain's root
+ * key. {@link DomainRoots} defines their labels.
+ */
 public final class RootSecrets {
   private static final String HMAC = "HmacSHA256";
 
@@ -20,7 +23,10 @@ public final class RootSecrets {
     return new Derived(domain.unwrapKey(), DomainRoots.derived(domain));
   }
 
-  /** Returns a version from 2 of a domain's root key. No version tells anything of another. */
+  /**
+   * Returns a rotated root key of a domain, whose versions begin at 2. No version reveals anything
+   * about another.
+   */
   public static RingSecret rotatedRoot(Services.Domain domain, int version) {
     return new Derived(domain.unwrapKey(), DomainRoots.derived(domain, version));
   }

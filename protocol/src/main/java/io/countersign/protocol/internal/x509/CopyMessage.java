@@ -5,12 +5,13 @@ import io.countersign.protocol.thresholdrsa.Octets;
 /** Messages about a device's copies of certificates. They travel enclosed in another. */
 public sealed interface CopyMessage {
   /**
-   * Adds lines to a device's copies of a key's certificates. Each is a value, a space and a name.
-   * This and the next are sent only to a device that announces format version 5.
+   * Appends lines to a device's copies of a key's certificates. Each line is a value, a space and a
+   * name. This message and {@link AskCopies} are sent only to a device that announces format
+   * version 5.
    */
   record KeepCopies(long id, String key, Octets lines) implements CopyMessage {}
 
-  /** Asks for one page of those lines, from a position in bytes. */
+  /** Asks for one page of a key's stored lines, from a position in bytes. */
   record AskCopies(long id, String key, long from, boolean namesOnly) implements CopyMessage {}
 
   /**

@@ -19,14 +19,15 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Keeps a file for each key, to which coordinators can only append. No decision of the device
- * depends on it, and whoever reads it verifies it. Methods block, and are for one thread.
+ * Stores a device's copies of issued certificates, from which a lost CA database is rebuilt. Each
+ * key has one file, to which coordinators can only append. No decision of the device depends on the
+ * copies, and readers verify them. Methods block. Not thread-safe.
  */
 public record CertificateCopies(Ring ring, Optional<Path> folder) {
   /** The directory's name, beside that of the shares. */
   public static final String FOLDER = "ca-copies";
 
-  /** Copies never take the last of the disk from the audit log. */
+  /** The free space below which no copy is stored, so that the audit log can still be written. */
   private static final long RESERVED_BYTES = 256L << 20;
 
   public CopiesKept keep(KeepCopies keep) {

@@ -80,7 +80,8 @@ record AcmeChange(
   }
 
   /**
-   * Returns the issuing key's quorum at a site. Until it has one there, the admin key's bounds it.
+   * Returns the number of machines that a site must offer: the issuing key's quorum there, or the
+   * admin key's until that exists.
    */
   static int machinesNeeded(Ring ring, String site) {
     return Stream.concat(ring.key(KEY).stream(), Stream.of(ring.swa()))
@@ -93,7 +94,9 @@ record AcmeChange(
                     Reason.LOCAL, site + " holds no share yet: finish adding the site first"));
   }
 
-  /** Refuses, before any key is made, what could not become a working record. */
+  /**
+   * Checks that the offers and servers would give a working record. Call it before any key is made.
+   */
   void requireFit(Ring ring) {
     if (ring.key(KEY).isEmpty()) {
       int needed = ring.swa().record().threshold();

@@ -32,8 +32,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The administrator's part: one ceremony, one record, and one request for the CA certificates.
- * Whatever the ring has already is left as it is, so a repetition resumes.
+ * Runs {@code ca acme init}: generates the root and issuing keys in one ceremony, adds validators
+ * and servers in one record, and requests the CA certificates. Finished steps are skipped, so
+ * repeating the command resumes it.
  *
  * @param files the sites' offers and the servers' join requests
  * @param table where the ceremony listens

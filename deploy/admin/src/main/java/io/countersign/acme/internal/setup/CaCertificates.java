@@ -23,10 +23,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The certificates of the root and of the issuing key.
+ * Obtains the certificates of the root and of the ACME issuing key.
  *
- * @param name what their common names begin with
- * @param output receives the root's
+ * @param name the start of both common names
+ * @param output receives the root's certificate
  */
 public record CaCertificates(String name, OutputFile output) {
   static final String ROOT = "root";
@@ -39,7 +39,10 @@ public record CaCertificates(String name, OutputFile output) {
         "--name takes up to 50 letters, digits, spaces and . & ' -");
   }
 
-  /** Refuses, before any key is made, a root that cannot be asked, and a file in the way. */
+  /**
+   * Checks, before any key is made, that the requester can have an existing root sign certificates,
+   * and that the output may be written.
+   */
   void requireFit(Ring ring, String requester) {
     Optional<Ring.KeySet> root = ring.key(ROOT);
     if (ring.key(AcmeChange.KEY).isEmpty()) {
@@ -59,7 +62,10 @@ public record CaCertificates(String name, OutputFile output) {
         .isPresent();
   }
 
-  /** A key gets no first certificate until the devices have said that it had none. */
+  /**
+   * Waits until the CA database is compared with the devices' copies, or time runs out. A key gets
+   * no first certificate until the devices confirm that it had none.
+   */
   private static void awaitComparison(RingUpdater updater, String key)
       throws IOException, InterruptedException {
     Deadline deadline = Deadline.after(COMPARISON);
@@ -72,7 +78,10 @@ public record CaCertificates(String name, OutputFile output) {
     }
   }
 
-  /** Asks for those that are missing, and returns false if the request is open or refused. */
+  /**
+   * Requests the missing CA certificates, and writes the root's. Returns false if the request is
+   * open or refused.
+   */
   boolean obtain(RingUpdater updater) throws IOException, InterruptedException {
     if (!hasRoot(updater.ring())) {
       return true; // The issuing key was set up in single steps, under another root.

@@ -10,7 +10,10 @@ import java.util.Locale;
  * @param name its DNS name
  */
 public record ServerHost(String name) {
-  /** Port 80 is where the ACME server proves its own name. */
+  /**
+   * The CRL publisher's port. Port 80 is taken by the challenge for the ACME server's own
+   * certificate.
+   */
   private static final int PUBLISHER_PORT = 5280;
 
   public ServerHost {

@@ -18,7 +18,8 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * Root's part on the servers' host. Each server gets a requester of its own, in its unit's home.
+ * Installs and starts the ACME server and the CRL publisher as systemd units. Runs as root. Each
+ * server gets its own requester, in its unit's home.
  */
 public record ServerSetup(Listener listener) {
   private static final List<ServerUnit> UNITS = List.of(ServerUnit.ACME, ServerUnit.CA);
@@ -42,7 +43,7 @@ public record ServerSetup(Listener listener) {
       String name = unit.name() + "-server";
       String file = name + ".join";
       try (UnprivilegedRun run = new UnprivilegedRun(unit.prepare(), file::equals)) {
-        quietly(run, List.of("node", "new", name, "--role", "requester"));
+        runQuietly(run, List.of("node", "new", name, "--role", "requester"));
       }
       words.put(file, JoinRequest.read(Path.of(file)).words());
     }
@@ -54,7 +55,7 @@ public record ServerSetup(Listener listener) {
       throws IOException, InterruptedException {
     for (ServerUnit unit : UNITS) {
       try (UnprivilegedRun run = new UnprivilegedRun(unit.prepare(), file -> false)) {
-        quietly(
+        runQuietly(
             run,
             List.of(
                 "node",
@@ -80,15 +81,18 @@ public record ServerSetup(Listener listener) {
   /** Returns a binding for one client's name, as options of certbot. */
   public String bind(String name) throws IOException, InterruptedException {
     try (UnprivilegedRun run = new UnprivilegedRun(ServerUnit.ACME.place(), file -> false)) {
-      return quietly(run, List.of("ca", "acme", "bind", "--permit=dns:" + name)).stream()
+      return runQuietly(run, List.of("ca", "acme", "bind", "--permit=dns:" + name)).stream()
           .filter(line -> line.startsWith("--eab-kid"))
           .findFirst()
           .orElseThrow();
     }
   }
 
-  /** Shows a command's output only if it fails, because its advice is for other members. */
-  private static List<String> quietly(UnprivilegedRun run, List<String> arguments)
+  /**
+   * Runs a command as the unit's user, and returns its output. The output is shown only on failure,
+   * because its advice does not apply to these servers.
+   */
+  private static List<String> runQuietly(UnprivilegedRun run, List<String> arguments)
       throws IOException, InterruptedException {
     List<String> said = new ArrayList<>();
     int exit =

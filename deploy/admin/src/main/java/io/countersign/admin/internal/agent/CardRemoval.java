@@ -31,8 +31,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The check before a node's operator destroys a card. That takes no record, so nothing can wait for
- * proof: a known loss is refused, and an unproven survival is a warning.
+ * Checks whether destroying a held card or console account would lose a key. Destruction needs no
+ * record, so nothing can wait for proof: a known loss is refused, and an unproven survival gives a
+ * warning.
  *
  * @param losing the keys that may be lost
  */
@@ -97,7 +98,10 @@ public record CardRemoval(RingHome here, String name, Collection<String> losing)
         .collect(Collectors.toSet());
   }
 
-  /** A node's machine need not have a requester, and the coordinator may be down. */
+  /**
+   * Returns the coordinator's evidence of shares and cards. If this machine has no requester or the
+   * coordinator is down, asks the nodes that hold cards instead.
+   */
   private Signs signs(Ring ring) throws InterruptedException {
     try (Session session = Session.open(here.existing())) {
       return Signs.of(session.api().status(), session.api().locks());
@@ -115,7 +119,10 @@ public record CardRemoval(RingHome here, String name, Collection<String> losing)
             .allMatch(at -> HeldState.of(at, ring.agent(card).orElseThrow().serial()).isGone());
   }
 
-  /** The ring's rules might refuse this configuration, so it is not made as a change. */
+  /**
+   * Returns the configuration with this card revoked. It is built directly, because the rules for a
+   * ring change might refuse it.
+   */
   private Configuration without(Ring ring) {
     RingRecord now = ring.record();
     return new Configuration(

@@ -65,7 +65,10 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
     return all;
   }
 
-  /** Keeps and sends receipts. A failure is only reported, because the files are sound. */
+  /**
+   * Stores receipts, and sends them to a coordinator. A failure to send is only reported, because
+   * the backups themselves are intact.
+   */
   void deliver(List<String> receipts, Listener listener) throws IOException, InterruptedException {
     CopyReceipts unused = keep(receipts);
     send(receipts, coordinators())
@@ -76,7 +79,10 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
                         .formatted(why)));
   }
 
-  /** Signs for verified files, as their parties or as this machine's requester. */
+  /**
+   * Signs and delivers a receipt for each verified backup, as its party or else as this machine's
+   * requester.
+   */
   void confirm(List<BackupFile> files, Listener listener) throws IOException, InterruptedException {
     List<String> receipts = new ArrayList<>();
     for (BackupFile file : files) {
@@ -156,7 +162,10 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
     }
   }
 
-  /** Returns why no coordinator took them, if so. */
+  /**
+   * Sends receipts to the first coordinator that accepts them. Returns the last failure if none
+   * does.
+   */
   private static Optional<String> send(List<String> receipts, List<CoordinatorConnection> lines)
       throws InterruptedException {
     String why = "this machine knows the address of none";
@@ -177,7 +186,11 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
     return Optional.of(why);
   }
 
-  /** No record has the API's address. Whoever answers must hold the coordinator's pinned key. */
+  /**
+   * Returns connections to the coordinators. No record has their API addresses, so these come from
+   * local configuration or a site's usual port. TLS pins each coordinator's key, which makes a
+   * wrong address harmless.
+   */
   private List<CoordinatorConnection> coordinators() throws IOException {
     Map<String, Endpoint> apis = new LinkedHashMap<>();
     if (!RingSites.names(ring).isEmpty()) {
@@ -196,7 +209,7 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
           .coordinators()
           .forEach(one -> apis.put(one.name(), one.api()));
     } catch (ConfigException noRequester) {
-      // The nodes' addresses remain.
+      // Without a requester, the addresses found above are used.
     }
     return apis.entrySet().stream()
         .map(

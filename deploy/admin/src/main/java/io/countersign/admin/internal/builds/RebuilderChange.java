@@ -27,7 +27,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The record that hands a key to rebuilders: its present machines, and those that sites offer.
+ * Builds the ring change that makes a key's machine approvers rebuilders: its present machines, and
+ * those that sites offer.
  *
  * @param keepPeople false if people and roles lose their right for the key
  * @param until the end of new cards
@@ -41,7 +42,7 @@ public record RebuilderChange(String key, List<Offered> offers, boolean keepPeop
     }
   }
 
-  /** Returns what the ring still lacks of it. */
+  /** Returns the change, without the parts that the ring already has. */
   public RingChange of(Ring ring) {
     Names.key(ring, key);
     KeyRecord record = ring.key(key).orElseThrow().record();
@@ -54,7 +55,7 @@ public record RebuilderChange(String key, List<Offered> offers, boolean keepPeop
     for (RingRecord.AgentEntry agent : Roster.of(ring.configuration()).able(key)) {
       if (ring.policy().kind(agent.name()) == AgentKind.MACHINE) {
         machines.put(agent.name(), agent);
-        change.policy(policy -> rebuilding(policy, agent.name(), ""));
+        change.policy(policy -> withRebuilderRule(policy, agent.name(), ""));
       } else if (!keepPeople) {
         change.put(withKeys(agent, agent.keys().stream().filter(other -> !other.equals(key))));
       }
@@ -69,7 +70,7 @@ public record RebuilderChange(String key, List<Offered> offers, boolean keepPeop
         if (machines.putIfAbsent(card.name(), agent) == null) {
           change
               .put(withKeys(agent, Stream.concat(agent.keys().stream(), Stream.of(key))))
-              .policy(policy -> rebuilding(policy, card.name(), card.jws()));
+              .policy(policy -> withRebuilderRule(policy, card.name(), card.jws()));
         }
       }
     }
@@ -128,11 +129,12 @@ public record RebuilderChange(String key, List<Offered> offers, boolean keepPeop
   }
 
   /**
-   * Adds the rule to a machine. It repeats the limits of an earlier one, and so allows no more.
+   * Returns the policy with a rebuilder's rule added to a machine. The rule copies the limits of
+   * any earlier rule for the key, so the machine gains no rights by it.
    *
    * @param enrolment empty for a machine that the ring has
    */
-  private AccessPolicy rebuilding(AccessPolicy policy, String name, String enrolment) {
+  private AccessPolicy withRebuilderRule(AccessPolicy policy, String name, String enrolment) {
     if (Rebuilders.isOne(policy, name, key)) {
       return policy;
     }
@@ -172,7 +174,10 @@ public record RebuilderChange(String key, List<Offered> offers, boolean keepPeop
                 rule.requesters(), List.of(key), purposes, rule.names(), rule.perHour(), true));
   }
 
-  /** Returns rules that allow what a machine without any approves, for its other keys. */
+  /**
+   * Returns explicit rules equal to having none, so that a machine's first rule does not restrict
+   * its other keys.
+   */
   private static List<MachineRule> unrestricted(AccessPolicy policy) {
     List<MachineRule> rules = new ArrayList<>(TrialRules.EVERYTHING);
     if (policy.people().isEmpty()) {

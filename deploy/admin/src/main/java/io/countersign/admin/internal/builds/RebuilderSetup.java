@@ -34,7 +34,10 @@ public record RebuilderSetup(RingHome here, String node) {
           "/var/lib/countersign",
           "/var/lib/countersign-serve");
 
-  /** Returns the offer of its machines, if it is a site's node. */
+  /**
+   * Configures the directory of builds. For a site's node, also writes and returns the offer of its
+   * machines.
+   */
   public Optional<OutputFile> apply(Path builds) throws IOException, InterruptedException {
     RingHome.requireOwn(here.home());
     RingFolder.NodeFolder folder = here.node(node);

@@ -112,7 +112,9 @@ public final class MissingCertificates {
                 .formatted(String.join(", ", unread)));
   }
 
-  /** Returns what the logs have beyond an inventory and its archive. */
+  /**
+   * Returns the logged requests whose certificates are in neither the inventory nor its archive.
+   */
   public List<Missing> beyond(Inventory inventory) throws InterruptedException {
     Map<Octets, Missing> left = new LinkedHashMap<>(signed);
     // Only a search by expiry reads the archive.

@@ -21,7 +21,10 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 
-/** The table of a ceremony that gives further keys to devices on other machines. */
+/**
+ * Runs the table, which relays a ceremony's messages, when {@code key add} involves devices on
+ * other machines.
+ */
 public record KeyTable(Path home, Ring ring, Endpoint listen, Clock clock, Listener listener) {
   /**
    * Returns true unless this home has all the plan's devices.
@@ -63,7 +66,10 @@ public record KeyTable(Path home, Ring ring, Endpoint listen, Clock clock, Liste
     return plan;
   }
 
-  /** Ends an unfinished ceremony that cannot give these keys. No record lists its own yet. */
+  /**
+   * Returns the plan for a file of keys. An unfinished ceremony is resumed if it fits, and
+   * otherwise ended, which is safe because no record lists its keys yet.
+   */
   Plan plan(Path file) throws IOException, InterruptedException {
     FurtherKeys further = new FurtherKeys(home, ring, listener::progress, clock);
     Plan wanted = further.plan(file);

@@ -13,11 +13,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Takes the OpenPGP certificate of an imported key to the ring. Its fingerprint depends on it. */
+/**
+ * Uploads the OpenPGP certificates of imported keys to the ring. A key needs its certificate to
+ * keep its fingerprint.
+ */
 public final class ImportedCertificates {
   private ImportedCertificates() {}
 
-  /** Leaves it with the requester, because the secret file may be gone once the key is approved. */
+  /**
+   * Saves the certificates in the requester's directory, because the secret key file may be gone by
+   * the time the import is approved.
+   */
   public static void keep(RingFolder ring, List<OpenPgpIdentity> identities) throws IOException {
     for (OpenPgpIdentity one : identities) {
       if (ring.hasRequester()) {
@@ -26,7 +32,10 @@ public final class ImportedCertificates {
     }
   }
 
-  /** Sends what was kept for these keys. They are in the ring either way, so nothing fails here. */
+  /**
+   * Uploads the saved certificates of these keys. A failure is only a warning, because the keys are
+   * already in the ring.
+   */
   public static void send(Session session, List<String> keys, Consumer<String> say)
       throws InterruptedException {
     for (String key : keys) {

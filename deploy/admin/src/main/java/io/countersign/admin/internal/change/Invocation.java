@@ -3,7 +3,7 @@ package io.countersign.admin.internal.change;
 import java.util.List;
 
 /**
- * A command as it can be repeated.
+ * A command line, recorded so that {@code status} can tell the user to repeat it.
  *
  * @param subject its name and operands, which a repetition with other options shares
  * @param words all that follows {@code countersign}

@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Keeps a command's {@link UnfinishedChange} for as long as it has steps left. The note is written
- * before each wait, because the command may be killed.
+ * Records on disk, as an {@link UnfinishedChange}, that a command has steps left after its
+ * approval. The file is written before each wait, because the command may be killed.
  */
 public final class LaterSteps {
   private final Session session;
@@ -35,12 +35,15 @@ public final class LaterSteps {
     this.command = command.filter(any -> Files.isDirectory(folder.path()));
   }
 
-  /** Says that the change is not complete with its next record. */
+  /** Declares that steps remain after the next record is signed. */
   void expect() {
     followRecord = true;
   }
 
-  /** Says that the steps set so far only wait and report, unless the condition holds. */
+  /**
+   * Cancels {@link #expect} unless the condition holds, for steps that otherwise only wait and
+   * report.
+   */
   public void neededOnlyIf(boolean condition) {
     followRecord &= condition;
   }
@@ -63,7 +66,10 @@ public final class LaterSteps {
             .toList();
   }
 
-  /** The coordinator applies a signed record by itself. Any other signature must be fetched. */
+  /**
+   * Records the request that the command is about to wait for. A record with no later steps needs
+   * no note, because the coordinator applies it by itself.
+   */
   void await(PendingRequests.Spec spec) throws IOException {
     if (command.isEmpty()) {
       return;

@@ -21,12 +21,16 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A command's early look at {@link Survival}: it refuses a known loss, and warns of a possible one.
+ * Runs the {@link Survival} check before a command requests a change: refuses the known loss of a
+ * key, and warns of a possible one.
  */
 public final class LossCheck {
   private LossCheck() {}
 
-  /** Asks the coordinator, if a change takes anything away. */
+  /**
+   * Returns the coordinator's evidence of shares and cards. Makes no call if the change puts no key
+   * at risk.
+   */
   static Signs signs(Session session, Configuration after) throws InterruptedException {
     Ring ring = session.ring();
     if (Survival.affected(ring, after).isEmpty()) {

@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * A key with the admin key's devices, threshold and quorum.
+ * Describes a key to add without a file of keys. It gets the admin key's devices, threshold and
+ * quorum.
  *
  * @param approvers empty for all
  * @param imported an existing key, in place of a generated one

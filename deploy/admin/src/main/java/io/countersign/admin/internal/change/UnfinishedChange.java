@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The note of a command that has steps after an approval. It becomes a finding if the approval
- * comes after the command has ended.
+ * A stored note that a command has steps left after an approval. {@code status} reports it if the
+ * approval came after the command had ended.
  *
  * @param process the id and start time of the command's process
  * @param record the number of the awaited record; 0 if another document is to be signed
@@ -134,7 +134,10 @@ public record UnfinishedChange(
         drop);
   }
 
-  /** A node that is not installed cannot be started, and a repeated backup writes its files. */
+  /**
+   * Returns true if a finding is only a symptom of this unfinished change: a new node that is not
+   * installed yet, or a backup that is not written yet.
+   */
   private boolean explains(Finding finding, RingFolder folder) {
     if (finding.cause().equals("backup-unconfirmed")) {
       return command.subject().startsWith("backup");

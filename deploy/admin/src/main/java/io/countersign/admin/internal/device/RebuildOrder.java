@@ -34,9 +34,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** The administrator's part in rebuilding a host: one record for all its lost nodes. */
+/**
+ * Checks a host's {@link RebuildRequest} at the administrator, and proposes one record that
+ * replaces all the host's lost nodes.
+ */
 public final class RebuildOrder {
-  /** Nodes restart to accept an interim coordinator, and then form a cluster. */
+  /** The time that devices get to restart with an interim coordinator, and to form a cluster. */
   private static final Duration RETURN = Duration.ofMinutes(2);
 
   private static final Duration POLL = Duration.ofMillis(500);
@@ -100,7 +103,10 @@ public final class RebuildOrder {
     }
   }
 
-  /** A host's operator vouches only for the nodes of that host, at the addresses that they have. */
+  /**
+   * Requires that all the nodes replace nodes of one host, at the same addresses. A host's operator
+   * can vouch for no others.
+   */
   static void requireOneHost(Ring ring, List<JoinRequest> nodes) {
     List<Ring.Party> places = nodes.stream().map(node -> placeOf(ring, node)).toList();
     for (Ring.Party one : places) {

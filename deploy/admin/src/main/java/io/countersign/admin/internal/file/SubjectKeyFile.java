@@ -17,8 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The keys that a search is for: a file of public keys, certificates or requests, with any
- * algorithm.
+ * Reads the public keys for {@code --subject-key} from a file of keys, certificates or certificate
+ * requests, of any algorithm.
  */
 public final class SubjectKeyFile {
   private static final int MAX_BYTES = 1 << 20;
@@ -30,8 +30,8 @@ public final class SubjectKeyFile {
   private SubjectKeyFile() {}
 
   /**
-   * Returns each {@code SubjectPublicKeyInfo}. A CA counts only if the file holds nothing but CAs,
-   * and none that it issued.
+   * Returns the {@code SubjectPublicKeyInfo} of each key. A CA certificate is skipped, unless the
+   * file holds only CA certificates and none that this CA issued.
    *
    * @throws IllegalArgumentException if one cannot be read
    */
@@ -41,7 +41,7 @@ public final class SubjectKeyFile {
       throw new IllegalArgumentException(file + " is larger than 1 MiB: split it");
     }
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
-    // DER may contain text that spells another key.
+    // Do not search a binary file for PEM blocks: DER may embed the text of another key.
     boolean binary = PublicKeyFile.BINARY.matcher(text).find();
     List<byte[]> keys = binary ? new ArrayList<>() : keysAndRequests(file, text);
     List<X509Certificate> certificates = List.of();
@@ -58,11 +58,11 @@ public final class SubjectKeyFile {
     boolean onlyCas = keys.isEmpty() && certificates.stream().allMatch(SubjectKeyFile::isCa);
     for (X509Certificate one : certificates) {
       if ((onlyCas || !isCa(one))
-          && certificates.stream().noneMatch(other -> isAbove(one, other))) {
+          && certificates.stream().noneMatch(other -> isIssuerOf(one, other))) {
         keys.add(one.getPublicKey().getEncoded());
       }
     }
-    return keys.isEmpty() ? List.of(only(file, bytes)) : keys;
+    return keys.isEmpty() ? List.of(singleKey(file, bytes)) : keys;
   }
 
   private static List<byte[]> keysAndRequests(Path file, String text) {
@@ -92,7 +92,7 @@ public final class SubjectKeyFile {
     }
   }
 
-  private static byte[] only(Path file, byte[] bytes) throws IOException {
+  private static byte[] singleKey(Path file, byte[] bytes) throws IOException {
     try {
       return KeyStructures.encodedKeyInfo(bytes);
     } catch (IOException | RuntimeException | StackOverflowError anotherForm) {
@@ -104,7 +104,7 @@ public final class SubjectKeyFile {
     return certificate.getBasicConstraints() >= 0;
   }
 
-  private static boolean isAbove(X509Certificate issuer, X509Certificate other) {
+  private static boolean isIssuerOf(X509Certificate issuer, X509Certificate other) {
     return !issuer.getPublicKey().equals(other.getPublicKey())
         && issuer.getSubjectX500Principal().equals(other.getIssuerX500Principal());
   }

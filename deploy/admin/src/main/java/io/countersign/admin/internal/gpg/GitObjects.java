@@ -19,7 +19,10 @@ final class GitObjects {
 
   private GitObjects() {}
 
-  /** Returns a name that is a file's name in every locale. */
+  /**
+   * Returns a title for a git tag or commit; empty for other data. The title is printable ASCII
+   * without slashes, and so a valid file name in every locale.
+   */
   static Optional<String> name(Path data) throws IOException {
     try (InputStream in = Files.newInputStream(data)) {
       return title(new String(in.readNBytes(HEAD_BYTES), StandardCharsets.UTF_8))

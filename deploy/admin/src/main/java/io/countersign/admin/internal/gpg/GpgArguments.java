@@ -32,7 +32,10 @@ final class GpgArguments {
           "passphrase-fd",
           "passphrase-file");
 
-  /** These concern prompts, messages and local keys, or ask for what is done anyway. */
+  /**
+   * Flags that are accepted and ignored. They concern prompts, messages and local keys, or ask for
+   * what is done anyway.
+   */
   private static final Set<String> IGNORED_FLAGS =
       Set.of(
           "batch",
@@ -101,7 +104,9 @@ final class GpgArguments {
   private final Deque<String> rest;
 
   /**
-   * @throws AdminException for an option that is neither honoured nor without effect
+   * Parses the arguments.
+   *
+   * @throws AdminException for an option that is neither supported nor safe to ignore
    */
   GpgArguments(List<String> words) {
     rest = new ArrayDeque<>(words);

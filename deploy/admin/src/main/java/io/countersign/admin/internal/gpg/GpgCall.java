@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The signature that a tool asks of gpg.
+ * A parsed gpg command line: the signature that a tool such as git asks for.
  *
  * @param hash as gpg names it, if the tool chose one
  * @param signer a key's name, fingerprint, key id or user ID
@@ -35,7 +35,9 @@ public record GpgCall(
           "SHA512", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512);
 
   /**
-   * @throws AdminException if gpg would make something that a ring does not
+   * Parses gpg's arguments.
+   *
+   * @throws AdminException if they ask for a signature that a ring cannot make
    */
   public static GpgCall of(List<String> words) throws IOException {
     GpgArguments given = new GpgArguments(words);
@@ -48,7 +50,8 @@ public record GpgCall(
         "a ring makes no detached signature in text mode: leave out --textmode");
     require(given.operands().size() <= 1, "one call signs one file: name it after all options");
     DocumentSource input = new DocumentSource(given.operands().stream().findFirst().orElse("-"));
-    // Its first line would be signed, and shown to approvers.
+    // A passphrase that precedes the data on standard input would be signed, and shown to
+    // approvers.
     boolean pipedSecret =
         given.value("passphrase-fd").filter(number -> !number.matches("[1-9][0-9]*")).isPresent()
             || given

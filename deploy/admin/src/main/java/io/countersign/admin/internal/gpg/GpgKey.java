@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * A ring's key, with what a tool may call it.
+ * A ring's key, with the fingerprints and user IDs by which gpg's {@code --local-user} can select
+ * it.
  *
  * @param primary the fingerprint of its primary key, which may be its own
  * @param unusable why gpg would not sign with it
@@ -58,7 +59,10 @@ record GpgKey(
     return KEY_ID.matcher(wanted.replace(" ", "")).matches();
   }
 
-  /** Returns the key that is meant. Within one certificate, that is the newest usable subkey. */
+  /**
+   * Returns the key that a key id or user ID selects. Within one certificate, that is the newest
+   * usable subkey.
+   */
   static GpgKey choose(List<GpgKey> keys, String wanted) {
     List<GpgKey> named = keys.stream().filter(key -> key.isCalled(wanted)).toList();
     List<GpgKey> usable = named.stream().filter(key -> key.unusable.isEmpty()).toList();

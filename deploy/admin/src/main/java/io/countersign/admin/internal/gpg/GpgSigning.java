@@ -32,7 +32,7 @@ import java.util.function.Consumer;
  * result, so a request that outlasts the wait is cancelled.
  */
 public final class GpgSigning {
-  /** The numbers of RFC 9580, section 9. */
+  /** OpenPGP's ids of hash algorithms (RFC 9580, section 9). */
   private static final Map<String, Integer> HASH_IDS =
       Map.of("SHA-256", 8, "SHA-384", 9, "SHA-512", 10);
 
@@ -55,6 +55,8 @@ public final class GpgSigning {
   }
 
   /**
+   * Chooses the key, has the input signed, and writes the signature and gpg's status lines.
+   *
    * @param fixed the key to use whichever user ID the tool names
    */
   public Reply run(

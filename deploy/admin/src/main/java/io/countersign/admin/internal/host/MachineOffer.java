@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The machines that a site offers for one duty. Its approvers' node signs the offer with a key that
- * the ring lists, so people need not compare words.
+ * The enrolments of the machine approvers that a site offers as validators or rebuilders. The
+ * site's approvers' node signs the offer with a key that the ring lists, so people need not compare
+ * words.
  *
  * @param v version, 1
  * @param enrolments a compact JWS for each card
@@ -30,7 +31,7 @@ public record MachineOffer(int v, String site, List<String> enrolments) {
   private static final String CHECK = "join";
   private static final int MAX_CHARS = 256 * 1024;
 
-  /** The machines' checks before an approval. */
+  /** The job of the offered machines: validating ACME challenges, or comparing builds. */
   public enum Duty {
     VALIDATOR("acme", "ca acme validator"),
     REBUILDER("build", "node configure --builds");
@@ -78,7 +79,10 @@ public record MachineOffer(int v, String site, List<String> enrolments) {
     }
   }
 
-  /** Names are never used again, so a site may take only its own. */
+  /**
+   * Parses an offer, and requires its cards to be named after the site. A ring never reuses a name,
+   * so a site must not take another's.
+   */
   public static MachineOffer parse(Duty duty, byte[] payload) {
     Json.version(CHECK, payload, VERSION);
     MachineOffer offer = Json.read(CHECK, payload, MachineOffer.class);

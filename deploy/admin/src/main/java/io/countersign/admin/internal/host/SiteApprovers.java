@@ -31,8 +31,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The approvers' node of this host's site. It is dormant until a command gives it work: it does not
- * run, and gets records only from the files of the nodes beside it.
+ * Finds, configures and starts the approvers' node of this host's site. The node is dormant until a
+ * command gives it work: it does not run, and gets records only from the files of the nodes beside
+ * it.
  */
 public record SiteApprovers(RingHome here) {
   public static SiteApprovers in(RingFolder folder) {
@@ -44,7 +45,7 @@ public record SiteApprovers(RingHome here) {
   }
 
   /**
-   * Returns its name, if this host's site has one.
+   * Returns the name of the site's approvers' node, if there is one.
    *
    * @throws AdminException if its files are lost
    */
@@ -66,7 +67,10 @@ public record SiteApprovers(RingHome here) {
     return node;
   }
 
-  /** A dormant node is easily forgotten when its site moves. */
+  /**
+   * Fails if the site has moved and the node's address has not. A dormant node is easily forgotten
+   * in a move.
+   */
   private static void requireInPlace(Ring ring, String node) {
     Endpoint at = Endpoint.parse(ring.party(node).orElseThrow().address());
     for (String site : RingSites.names(ring)) {
@@ -99,7 +103,11 @@ public record SiteApprovers(RingHome here) {
     return ring;
   }
 
-  /** A sound copy is read whole, since this process may have verified an equal one. */
+  /**
+   * Returns the ring from a node's records if they are intact and newer, and otherwise {@code
+   * known}. They are loaded as a whole, because this process may already have verified an equal
+   * copy.
+   */
   private static Ring later(Ring known, NodeConfig node) {
     try {
       if (next(known, node).isEmpty()) {
@@ -114,7 +122,10 @@ public record SiteApprovers(RingHome here) {
     }
   }
 
-  /** A neighbour may be damaged or hostile, so only records that verify count. */
+  /**
+   * Applies to the ring the further records that these nodes have. Each is verified, because a
+   * node's files may be damaged or hostile.
+   */
   private static void advance(Ring ring, List<NodeConfig> nodes, RecordFiles.BeforeApply before)
       throws IOException {
     for (NodeConfig node : nodes) {
@@ -196,7 +207,7 @@ public record SiteApprovers(RingHome here) {
     return true;
   }
 
-  /** Has the node run with its changed settings. Returns false if that is left to the operator. */
+  /** Restarts the node with its changed settings. Returns false if the operator must do that. */
   public boolean wake(String node) throws IOException {
     catchUp(node);
     if (here.isSupervised(node)) {

@@ -15,7 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The machines on a site's approvers' node. */
+/**
+ * Creates the cards of machine approvers on a site's approvers' node, and the {@link MachineOffer}
+ * that enrols them.
+ */
 public record SiteMachines(String site, RingFolder.NodeFolder folder) {
   /** Returns empty for a node that is no site's approvers' node. */
   public static Optional<SiteMachines> of(Ring ring, RingFolder.NodeFolder folder) {
@@ -38,7 +41,10 @@ public record SiteMachines(String site, RingFolder.NodeFolder folder) {
     return output;
   }
 
-  /** The node leaves a card unused until a record lists it. */
+  /**
+   * Creates any missing cards, adds them to {@code node.conf}, and returns their enrolments. The
+   * node leaves a card unused until a record lists it.
+   */
   private List<String> hostCards(MachineOffer.Duty duty, int count) throws IOException {
     MachineCards cards = new MachineCards(folder.path().resolve("keys"));
     ConfigFile config = new ConfigFile(folder.config());

@@ -16,11 +16,12 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /**
- * Lets a command that root runs as the service user ask root about a node's unit, over a socket
- * that only this user can open. Root takes nothing from it but a verb and a valid name.
+ * Lets a command that runs as the service user ask its root parent to start or restart a node's
+ * systemd unit. Calls use a Unix socket that only this user can open, and root accepts only a verb
+ * and a valid node name.
  */
 public final class UnitCalls implements Closeable {
-  /** Has the socket's path. */
+  /** The environment variable with the socket's path. */
   public static final String VARIABLE = "COUNTERSIGN_UNIT_CALLS";
 
   private static final String DONE = "done";
@@ -34,7 +35,7 @@ public final class UnitCalls implements Closeable {
     LEAVE_OFF
   }
 
-  /** Root's part. The caller gets the message of what it throws. */
+  /** Performs a call as root. The caller receives the message of any exception. */
   public interface Handler {
     void handle(Verb verb, String node) throws IOException, InterruptedException;
   }

@@ -26,7 +26,10 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 
-/** New keys for a requester, which are generated and installed on this machine. */
+/**
+ * Replaces a lost requester: generates new keys on this machine, proposes them with an
+ * administrator's card, and installs them.
+ */
 public record RequesterReplacement(String name) {
   /**
    * Returns the replacement, unless the name is that of another kind of party.
@@ -91,7 +94,8 @@ public record RequesterReplacement(String name) {
   }
 
   /**
-   * Moves a link to the person who now has the keys, or they would count for their own requests.
+   * Returns the policy with a linked requester relinked to the person who now holds its keys.
+   * Otherwise that person could approve their own requests.
    */
   AccessPolicy controlledBy(String person, AccessPolicy policy) {
     return policy

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The input and the output of a command that changes an OpenPGP key. */
+/** Reads, writes and uploads the certificates of the {@code key openpgp} commands. */
 final class CertificateFiles {
   private static final int MAX_BYTES = 16 * 1024 * 1024;
 
@@ -66,7 +66,8 @@ final class CertificateFiles {
   }
 
   /**
-   * Writes the result first, because the ring may refuse to store it.
+   * Writes the changed certificate, and then uploads it. The file comes first, because the ring may
+   * refuse the upload.
    *
    * @param input the file that the change started from
    */

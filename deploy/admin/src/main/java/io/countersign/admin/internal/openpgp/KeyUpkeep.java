@@ -25,7 +25,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** One change to an OpenPGP key whose primary key is in the ring. */
+/**
+ * Changes an OpenPGP key whose primary key is in the ring: sets an expiry, adds a user ID, binds a
+ * subkey, or revokes. An instance makes one change.
+ */
 public final class KeyUpkeep {
 
   private static final String BACK = "back-signature";
@@ -54,6 +57,8 @@ public final class KeyUpkeep {
   }
 
   /**
+   * Reads the published key, and merges it with the ring's copy.
+   *
    * @param published the file with the key as it is now
    */
   public KeyUpkeep(KeyRequests requests, Path published, OutputFile target)
@@ -102,6 +107,8 @@ public final class KeyUpkeep {
   }
 
   /**
+   * Sets the expiry of the primary key or of a subkey.
+   *
    * @param subkey a ring key's name or a fingerprint; absent for the primary key
    */
   public Reply expire(Optional<String> subkey, Expiry expiry)
@@ -137,8 +144,8 @@ public final class KeyUpkeep {
   }
 
   /**
-   * Asks the subkey's approvers, and then the primary key's. The second request keeps the first's
-   * result.
+   * Binds a ring key as a subkey, in two requests: the subkey's back-signature, and then the
+   * primary key's binding. The second request's pending file keeps the first result.
    */
   public Reply bind(String name, Expiry expiry) throws IOException, InterruptedException {
     SigningKey subkey =

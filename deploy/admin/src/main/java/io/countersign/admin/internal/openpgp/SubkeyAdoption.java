@@ -14,7 +14,10 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The ring's two steps of an {@link Adoption}: before the primary key has signed, and after. */
+/**
+ * Makes a ring key the signing subkey of an offline OpenPGP key, in the two steps of an {@link
+ * Adoption}: writes a script for gpg, and then adds the back-signature to that script's output.
+ */
 public final class SubkeyAdoption {
 
   private final KeyRequests requests;
@@ -44,7 +47,7 @@ public final class SubkeyAdoption {
 
   /** Writes the script for the primary key's machine. Nobody is asked. */
   public void writeScript(Expiry expiry, OutputFile target) throws InterruptedException {
-    // An older ring is refused now, and not after the trip.
+    // Refuse an older ring now, before the user goes to the offline machine.
     var unused = requests.algorithm(key);
     Instant now = Instant.now();
     target.write(Octets.of(given.script(expiry.after(now), now).getBytes(StandardCharsets.UTF_8)));

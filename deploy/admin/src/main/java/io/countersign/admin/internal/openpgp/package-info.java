@@ -1,4 +1,4 @@
-/** The upkeep of a ring key's OpenPGP certificate. */
+/** Changes a ring key's OpenPGP certificate: its expiry, user IDs, subkeys and revocations. */
 @NullMarked
 package io.countersign.admin.internal.openpgp;
 

@@ -19,11 +19,14 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Optional;
 
-/** Asks a crypto service of this machine what it tells anybody, which needs no requester. */
+/**
+ * Checks a crypto service on this machine through its public health route, which needs no
+ * requester.
+ */
 public final class PublicHealth {
   private PublicHealth() {}
 
-  /** Returns nothing if the service is ready. */
+  /** Returns a finding if the service is down, sealed or otherwise not ready. */
   public static Optional<Finding> of(Ring.Party node, NodeConfig.ServicePart local)
       throws InterruptedException {
     String name = node.name();
@@ -48,7 +51,7 @@ public final class PublicHealth {
     if (status.ready()) {
       return Optional.empty();
     }
-    // The reason ends with a cure that needs a requester.
+    // Drop the command that the reason suggests, because it needs a requester.
     String text = status.reason().replaceFirst(": run '.*", "");
     boolean sealed = status.state().contains("seal") && !status.state().equals("unsealed");
     Step act =

@@ -23,7 +23,8 @@ import java.time.Clock;
 import java.util.List;
 
 /**
- * An administrator's open card.
+ * The credentials of an administrator who proposes changes with their card, in place of a
+ * requester.
  *
  * @param folder keeps their drafts and requests, so that a repeated command continues
  */
@@ -61,7 +62,10 @@ record CardCredentials(
     }
   }
 
-  /** A change also updates the parties on this machine. */
+  /**
+   * Fails if this home holds another ring of the same name, because a change also updates the
+   * parties on this machine.
+   */
   private static void requireSameRing(RingFolder here, String first) throws IOException {
     if (new RecordFiles(here.record()).text(0).filter(text -> !text.equals(first)).isPresent()) {
       throw new AdminException(

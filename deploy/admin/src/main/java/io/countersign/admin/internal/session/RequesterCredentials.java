@@ -16,7 +16,7 @@ import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** The open keys of a requester's directory. */
+/** The credentials of a requester, from the keys in its directory. */
 public record RequesterCredentials(ClientConfig config, NodeKeys keys, Clock clock)
     implements Credentials {
   @Override

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** The state of this machine's requester, if it may be lost, damaged or an old copy. */
+/** Diagnoses whether the files of this machine's requester are missing, damaged or outdated. */
 public final class RequesterFiles {
   private static final Pattern NAME =
       Pattern.compile("(?m)^\\s*requester\\s*[=:]\\s*\"?([a-z0-9-]+)");

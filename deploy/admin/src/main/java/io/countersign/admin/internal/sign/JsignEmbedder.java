@@ -6,7 +6,10 @@ import java.nio.file.Path;
 import net.jsign.msi.MSIFile;
 import org.bouncycastle.cms.CMSSignedData;
 
-/** Embeds finished signatures with Jsign. Its signer, which calls other hosts, is never used. */
+/**
+ * Embeds a finished Authenticode signature in an MSI file with Jsign. Jsign's own signer, which
+ * calls other hosts, is never used.
+ */
 public final class JsignEmbedder implements Embedder {
   @Override
   public void embed(Path msi, CMSSignedData signature) throws IOException {

@@ -23,9 +23,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Stands in for the caller's directories while a command runs as the service user, who cannot enter
- * them. It has copies of the named files under their own paths, and root carries the results back.
- * The service user may be hostile, so root follows no link here and delivers only expected files.
+ * Stages files for a command that sudo runs as the service user, who cannot enter the caller's
+ * directories. Root copies the named files into a temporary tree under their own paths, and
+ * afterwards copies the results back. The service user may be hostile, so root follows no link in
+ * that tree and delivers only expected files.
  */
 public final class CallerFiles implements Closeable {
   private static final LinkOption NO_LINKS = LinkOption.NOFOLLOW_LINKS;
@@ -40,7 +41,11 @@ public final class CallerFiles implements Closeable {
   private final Set<Path> results = new HashSet<>();
   private final Set<Path> pending = new HashSet<>();
 
-  /** Takes the test for the names of files that the command writes without being told to. */
+  /**
+   * Creates an empty staging tree.
+   *
+   * @param expected tests the names of files that the command writes by default
+   */
   public CallerFiles(Path temporary, String user, Predicate<String> expected) throws IOException {
     this.user = user;
     this.expected = expected;
@@ -102,7 +107,8 @@ public final class CallerFiles implements Closeable {
   }
 
   /**
-   * Expects a file that the command names itself, unless it is an input. Replacing it needs force.
+   * Declares a default output of the command, unless the file is an input. An existing file is
+   * replaced only with force.
    */
   public void result(Path original) throws IOException {
     if (!inputs.contains(original) && !Files.isDirectory(original)) {
@@ -143,13 +149,13 @@ public final class CallerFiles implements Closeable {
   }
 
   /**
-   * Carries the results back, and returns those that it may not write.
+   * Copies the results to the caller's directories, and returns the paths that were refused.
    *
    * @param force whether expected files that were not named may be replaced
    */
   public List<Path> collect(UserPrincipal owner, boolean force) throws IOException {
     List<Path> refused = new ArrayList<>();
-    List<Path> copies = takeBack(root);
+    List<Path> copies = reclaimAndList(root);
     for (Path copy : copies) {
       Path original = Path.of("/").resolve(root.relativize(copy));
       boolean named = outputs.contains(original) || pending.contains(original);
@@ -183,7 +189,10 @@ public final class CallerFiles implements Closeable {
     return refused;
   }
 
-  /** Hidden files configure the caller's programs. */
+  /**
+   * Returns true if the command is expected to write this file. Hidden files never are, because
+   * they configure the caller's programs.
+   */
   private boolean isExpected(Path file) {
     String name = file.getFileName().toString();
     if (!name.startsWith(".")
@@ -227,7 +236,10 @@ public final class CallerFiles implements Closeable {
     }
   }
 
-  /** Fails if the user has made one of the directories first. */
+  /**
+   * Creates a directory and its missing parents. Fails if the service user has made one of them
+   * first.
+   */
   private void create(Path folder, UserPrincipal owner) throws IOException {
     if (PathControl.of(folder, user) != PathControl.CALLER) {
       create(folder.resolveSibling(""), owner);
@@ -239,13 +251,13 @@ public final class CallerFiles implements Closeable {
   }
 
   /** Lists a tree, children first. Each directory is closed to the user before it is read. */
-  private List<Path> takeBack(Path path) throws IOException {
+  private List<Path> reclaimAndList(Path path) throws IOException {
     List<Path> all = new ArrayList<>();
     if (Files.isDirectory(path, NO_LINKS)) {
       Files.setOwner(path, Files.getOwner(outer));
       setMode(path, "rwx------");
       for (Path entry : entries(path)) {
-        all.addAll(takeBack(entry));
+        all.addAll(reclaimAndList(entry));
       }
     }
     all.add(path);
@@ -264,7 +276,7 @@ public final class CallerFiles implements Closeable {
 
   @Override
   public synchronized void close() throws IOException {
-    for (Path one : takeBack(outer)) {
+    for (Path one : reclaimAndList(outer)) {
       Files.deleteIfExists(one);
     }
   }

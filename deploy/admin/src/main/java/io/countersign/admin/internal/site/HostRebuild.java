@@ -32,8 +32,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A host's two parts in rebuilding its lost nodes: new keys before the record, and their
- * installation after it. Both can be repeated.
+ * Runs {@code ring rebuild} on a host that has lost nodes. {@link #begin} generates their new keys,
+ * and {@link #finish} installs the nodes once a record lists those keys. Both can be repeated.
  */
 public final class HostRebuild {
   private static final long EXIT_SECONDS = 10;
@@ -188,7 +188,10 @@ public final class HostRebuild {
             List.of()));
   }
 
-  /** A node that still runs ends by itself, now that it has the record that revokes it. */
+  /**
+   * Stops a replaced node, and moves its directory aside. A running node first gets time to exit by
+   * itself, because it now has the record that revokes it.
+   */
   private void setAside(RingFolder.NodeFolder old) throws IOException {
     if (Files.exists(old.path())) {
       new NodeProcess(old)

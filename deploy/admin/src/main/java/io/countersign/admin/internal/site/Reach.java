@@ -12,10 +12,14 @@ import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.Set;
 
-/** Checks the ways from a new site to the nodes of a running ring, which answer no probes. */
+/**
+ * Checks that a joining site can reach the nodes of a running ring. It uses plain TCP connections,
+ * because running nodes answer no ceremony probes.
+ */
 record Reach(Network network, Listener listener) {
   /**
-   * Only warns of a node that does not answer, because a site often joins while another is down.
+   * Checks each cluster node on another host. One that does not answer causes only a warning,
+   * because a site often joins while another is down.
    *
    * @throws AdminException if no route leads to a node
    */

@@ -44,7 +44,7 @@ public record ServerUnit(String name) {
     return !SiteHome.names(home().resolve("rings")).isEmpty();
   }
 
-  /** Makes its home, unless it exists. Takes root. */
+  /** Creates the server's home, unless it exists. Needs root. */
   public SystemPlace prepare() throws IOException, InterruptedException {
     String cure = "install the Debian package again";
     List<String> mkdir = List.of("mkdir", "-p", "-m", "0700", home().toString());
@@ -82,8 +82,9 @@ public record ServerUnit(String name) {
   }
 
   /**
-   * Checks a database that a file names, if the unit can write that file. A command can read more
-   * than the unit, so it needs root's word for whatever the unit could not use by itself.
+   * Checks a database URL and password file from a file that the unit can write. A command can read
+   * more than the unit, so anything that the unit could not use by itself must also stand in its
+   * root-owned options.
    */
   public void requireConfirmed(Path source, String url, Path password) throws IOException {
     if (Files.isDirectory(HOME)
@@ -123,7 +124,10 @@ public record ServerUnit(String name) {
         .containsAll(values);
   }
 
-  /** Replaces its options, adding its home, and then enables and restarts it. Takes root. */
+  /**
+   * Replaces the unit's options, adding its home, and then enables and restarts the unit. Needs
+   * root.
+   */
   public void start(List<String> options, Listener listener)
       throws IOException, InterruptedException {
     var mode =
@@ -140,7 +144,10 @@ public record ServerUnit(String name) {
     listener.progress("running, and enabled at boot: " + unit);
   }
 
-  /** Keeps the file's other variables. */
+  /**
+   * Returns the text of the unit's settings with {@code OPTIONS} replaced, and other variables
+   * kept.
+   */
   String withOptions(String text, List<String> options) {
     List<String> words = new ArrayList<>(options);
     if (words.stream().anyMatch(word -> !word.matches("[!-~&&[^\"'\\\\$`]]+"))) {

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Decides, from names and owners alone, whether root means a home of the Debian package. */
+/**
+ * Decides whether a command run by root concerns a home of the Debian package. It looks only at
+ * names and owners, and opens none of the service user's files.
+ */
 public final class SiteHome {
   /** The home of the units {@code countersign-serve@}. */
   private static final SystemPlace SERVERS =
@@ -31,7 +34,7 @@ public final class SiteHome {
         }
       }
     }
-    // The user may have pointed a link on the way elsewhere for the moment.
+    // A path that the service user controls counts too, because that user can redirect its links.
     SystemPlace place = SystemPlace.PACKAGED;
     return place.isOpenTo("root") && PathControl.of(path, place.user()) == PathControl.USER
         ? Optional.of(place)

@@ -20,7 +20,10 @@ import java.util.stream.Stream;
  *     each unit that has failed; empty if systemd did not answer
  */
 public record UnitReport(String text) {
-  /** Carries the report to the service user, who may not read the journal. */
+  /**
+   * The environment variable that passes the report to the service user, who may not read the
+   * journal.
+   */
   public static final String VARIABLE = "COUNTERSIGN_UNIT_REPORT";
 
   public static final String NODE = "countersign@";
@@ -72,13 +75,13 @@ public record UnitReport(String text) {
     }
   }
 
-  /** Returns the report that root handed over, or else asks. */
+  /** Returns the report that root passed in the environment, or else queries systemd. */
   public static UnitReport ofHost(Path home) throws IOException, InterruptedException {
     String handed = System.getenv(VARIABLE);
     if (handed != null || !Units.areAvailable()) {
       return new UnitReport(handed == null ? "" : handed);
     }
-    // A pattern matches only the units that are in memory. The first makes sure of an answer.
+    // A pattern matches only loaded units. Naming multi-user.target ensures a non-empty answer.
     List<String> show =
         new ArrayList<>(List.of("systemctl", "show", PROPERTIES, "multi-user.target", NODE + "*"));
     SiteHome.names(home).forEach(node -> show.add(NODE + node));

@@ -22,7 +22,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
-/** One command of root's, run as the owner of the nodes, with the files that it names. */
+/**
+ * Runs one of root's commands as the service user. Stages the files that the command names, and
+ * delivers its results to the caller.
+ */
 public final class UnprivilegedRun implements Closeable {
   /** A command's use of a path. */
   public enum Use {
@@ -30,7 +33,10 @@ public final class UnprivilegedRun implements Closeable {
     /** Copied only to memory. */
     SECRET,
     WRITE,
-    /** Stored or watched, so that a copy would not do. */
+    /**
+     * A path that the command stores or watches. It is passed as it is, because a temporary copy
+     * would not do.
+     */
     KEEP
   }
 
@@ -54,7 +60,11 @@ public final class UnprivilegedRun implements Closeable {
   private final Map<String, String> environment = new HashMap<>();
   private volatile boolean undelivered;
 
-  /** Takes the test for the names of files that the command writes without being told to. */
+  /**
+   * Prepares a run.
+   *
+   * @param expected tests the names of files that the command writes by default
+   */
   public UnprivilegedRun(SystemPlace place, Predicate<String> expected) throws IOException {
     this.place = place;
     files = new CallerFiles(Path.of("/var/tmp"), place.user(), expected);
@@ -70,7 +80,7 @@ public final class UnprivilegedRun implements Closeable {
   /** Returns the path by which the command reaches a file of the caller. */
   public String lend(String word, Use use) throws IOException, InterruptedException {
     Path path = here.resolve(word).normalize();
-    if (use == Use.KEEP || isUsers(path)) {
+    if (use == Use.KEEP || isControlledByUser(path)) {
       return path.toString();
     }
     boolean special = Files.exists(path) && !Files.isRegularFile(path) && !Files.isDirectory(path);
@@ -88,19 +98,22 @@ public final class UnprivilegedRun implements Closeable {
     if (use == Use.WRITE && !Files.isDirectory(path)) {
       files.pendingFileOf(path);
     }
-    return absolute || isUsers(here) ? copy.toString() : word;
+    return absolute || isControlledByUser(here) ? copy.toString() : word;
   }
 
   /** As {@link CallerFiles#result}. Call it after the inputs are lent. */
   public void expect(String word) throws IOException {
     Path path = here.resolve(word).normalize();
-    if (!isUsers(path)) {
+    if (!isControlledByUser(path)) {
       files.result(path);
     }
   }
 
-  /** Root opens nothing below a directory in which the user could have put a link. */
-  private boolean isUsers(Path path) throws IOException {
+  /**
+   * Returns true if the service user could redirect the path with a link. Root never opens such a
+   * path.
+   */
+  private boolean isControlledByUser(Path path) throws IOException {
     return PathControl.of(path, place.user()).isRedirectable();
   }
 
@@ -125,7 +138,7 @@ public final class UnprivilegedRun implements Closeable {
     export("HOME", place.home().toString());
     export("COUNTERSIGN_HOME", place.home().toString());
     Path directory = here;
-    if (!isUsers(here)) {
+    if (!isControlledByUser(here)) {
       directory = files.folder(here);
       files.earlierResults(here);
     }

@@ -28,7 +28,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The checks of a person's card.
+ * Checks for {@code doctor} that a person's card opens, and that the ring accepts it.
  *
  * @param card its file or token, as the user named it
  * @param approver the name that the user gave, or empty
@@ -80,7 +80,7 @@ public record CardCheck(Proposer holder, String card, String approver) {
         .orElse("NAME");
   }
 
-  /** One usable copy of a held key suffices. */
+  /** Returns a finding if no node has a usable copy of a held key. */
   private Optional<Finding> ofCopies(CardReport report, CardLocation location) {
     List<HeldState> copies = report.heldAt();
     String name = report.name();

@@ -15,7 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The state of a site's host.
+ * The view that {@code doctor} has of a site's host: its systemd units, listening sockets and
+ * server settings.
  *
  * @param root where its {@code proc} and {@code etc} are
  * @param uptime on systemd's monotonic clock

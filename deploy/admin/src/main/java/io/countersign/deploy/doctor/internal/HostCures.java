@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The cures for a node's files, as they are typed on its site's host. */
+/**
+ * Builds the commands that {@code doctor} advises for a site's node whose files are outdated,
+ * rolled back or lost.
+ */
 record HostCures(Ring ring, RingFolder.NodeFolder node) {
   private static final Step WELCOME = Step.run("node", "welcome").at("administrator");
 
@@ -39,7 +42,10 @@ record HostCures(Ring ring, RingFolder.NodeFolder node) {
                 "node", "accept-rollback", node.name(), "--reason", "put back from an old copy")));
   }
 
-  /** Restores the listed backup, or else gives the node new keys. What is left of it is kept. */
+  /**
+   * Returns the steps that move the node's remaining files aside, and then restore its backup or
+   * else give it new keys.
+   */
   List<Step> replaceFiles() {
     List<Step> steps = new ArrayList<>(List.of(systemctl("stop")));
     if (Files.exists(node.path())) {

@@ -26,8 +26,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Judges what runs on a site's host: each node that has files or a unit there, each that the record
- * places beside those, and the servers.
+ * Finds problems on a site's host, for {@code doctor}. Checks each node that has files or a unit
+ * there, each node that the record places on the same host, and the {@code countersign-serve@}
+ * units.
  */
 final class HostFindings {
   private final RingFolder folder;

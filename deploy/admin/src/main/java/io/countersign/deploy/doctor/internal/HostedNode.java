@@ -78,6 +78,8 @@ final class HostedNode {
   }
 
   /**
+   * Returns the node's first problem, if it has any.
+   *
    * @param own the node's own records, if they can be read
    */
   Optional<Finding> judge(Optional<Ring> own) throws InterruptedException {
@@ -153,7 +155,7 @@ final class HostedNode {
                   ? "it " + lag
                   : "the coordinators are down or out of reach, or its records are old");
     }
-    // A requester learns more, in LocalFindings.
+    // With a requester, LocalFindings makes a fuller check of the service.
     if (found.isEmpty()
         && !folder.hasRequester()
         && config.part() instanceof NodeConfig.ServicePart service) {
@@ -174,8 +176,11 @@ final class HostedNode {
     return Optional.of(findings.fault(cause, text, cure));
   }
 
-  /** A new process may still be joining, or be about to halt on what it has found. */
-  private Optional<Finding> onceSteady(String cause, String text, List<Step> cure) {
+  /**
+   * Returns the fault, or "unknown" if the process has only just started. It may still be joining,
+   * or be about to halt.
+   */
+  private Optional<Finding> faultUnlessJustStarted(String cause, String text, List<Step> cure) {
     return findings.isNew(host.uptime())
         ? Optional.of(findings.unsettled("has only just started"))
         : fault(cause, text, cure);
@@ -219,7 +224,10 @@ final class HostedNode {
     }
   }
 
-  /** Reads the log without its lock, which a starting node needs. */
+  /**
+   * Returns true if the log records a rollback that was not accepted. Reads without the log's lock,
+   * which a starting node needs.
+   */
   private boolean isRolledBack(NodeConfig config) throws IOException {
     var visitor =
         new LogVerification.Visitor() {
@@ -250,7 +258,7 @@ final class HostedNode {
     boolean udp = party.role() == Role.HEARTBEAT || party.role() == Role.SATELLITE;
     List<InetAddress> bound = host.listeners(udp ? "udp" : "tcp", port);
     if (bound.isEmpty()) {
-      return onceSteady(
+      return faultUnlessJustStarted(
           "node-not-listening",
           "runs, but does not listen at port " + port,
           List.of(findings.restart()));
@@ -274,7 +282,8 @@ final class HostedNode {
     return switch (unit.get("StatusText")) {
       case Readiness.INSIDE -> Optional.empty();
       case Readiness.OUTSIDE ->
-          onceSteady(OUTSIDE, "runs, but is outside the cluster: " + why, cures.catchUp());
+          faultUnlessJustStarted(
+              OUTSIDE, "runs, but is outside the cluster: " + why, cures.catchUp());
       default ->
           findings.isNew(host.uptime())
               ? Optional.of(findings.unsettled("has only just started"))

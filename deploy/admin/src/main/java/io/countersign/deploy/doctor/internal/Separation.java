@@ -87,7 +87,10 @@ record Separation(RingFolder folder, Host host) {
     return Finding.of("unit-not-apart", "unit " + unit.name(), State.ADVICE, text, cure);
   }
 
-  /** Returns what settings, links and the usual directory lead to, if not everybody may read it. */
+  /**
+   * Returns the private files that this user can read, among the nodes' files, the paths in their
+   * settings, and {@code /etc/countersign}.
+   */
   private Set<Path> secrets(List<Unit> running) throws IOException {
     List<Path> named = new ArrayList<>(entries(host.root().resolve("etc/countersign")));
     List<String> settings = new ArrayList<>();

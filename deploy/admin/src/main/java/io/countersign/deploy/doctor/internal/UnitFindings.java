@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Judges one systemd unit, of a node or a server. */
+/** Turns the systemd state of a node's or server's unit into findings for {@code doctor}. */
 record UnitFindings(String subject, Unit unit) {
   /** A process must last this long to count as running. */
   private static final Duration STEADY = Duration.ofSeconds(30);
@@ -32,7 +32,7 @@ record UnitFindings(String subject, Unit unit) {
     return Finding.of("unit-unknown", subject, State.UNKNOWN, text, cure);
   }
 
-  /** Returns nothing for a unit that runs steadily. */
+  /** Returns a finding if the unit is failing, stopped or not yet steady. */
   Optional<Finding> down(Duration uptime) {
     String cause =
         unit.get("Cause").isEmpty()

@@ -8,8 +8,8 @@ import java.security.MessageDigest;
 import java.util.List;
 
 /**
- * A file that can hold Authenticode signatures, open for reading. Approvers' nodes read these too,
- * and have no Jsign.
+ * A PE or MSI file that can hold Authenticode signatures, open for reading. It is parsed without
+ * Jsign, which approvers' nodes lack.
  */
 sealed interface Binary permits PeImage, MsiPackage {
   int MAX_SIGNATURE_BYTES = 1024 * 1024;
@@ -22,6 +22,8 @@ sealed interface Binary permits PeImage, MsiPackage {
   }
 
   /**
+   * Opens a file as PE or MSI, by its first bytes.
+   *
    * @throws FormatException if the file is damaged or of another kind
    */
   static Binary of(FileBytes file) throws IOException {
@@ -37,7 +39,10 @@ sealed interface Binary permits PeImage, MsiPackage {
 
   Type type();
 
-  /** Feeds in all that a signature covers. Adding a signature does not change it. */
+  /**
+   * Updates the digest with all bytes that a signature covers. Adding a signature does not change
+   * those.
+   */
   void digest(MessageDigest digest) throws IOException;
 
   default Octets digest(String hash) throws IOException {

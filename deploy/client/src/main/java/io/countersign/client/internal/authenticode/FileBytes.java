@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 
-/** Reads parts of a little-endian file, and takes a part beyond its end for damage. */
+/**
+ * Reads ranges and little-endian numbers from a file. A read beyond its end is reported as damage.
+ */
 final class FileBytes implements Closeable {
   private static final int HEAD = 64 * 1024;
   private static final int CHUNK = 128 * 1024;

@@ -110,7 +110,10 @@ final class PeImage implements Binary {
     return start;
   }
 
-  /** Firmware hashes section by section, which equals the file's order only without gaps. */
+  /**
+   * Checks that all sections lie within the file, and that a UEFI binary's are adjacent. Firmware
+   * hashes section by section, which equals the file's order only without gaps.
+   */
   private void checkSections() throws IOException {
     long end = file.u32(header + HEADERS_SIZE);
     file.require(end <= contentEnd, "its headers are cut");

@@ -54,8 +54,9 @@ final class SignedBinary {
   }
 
   /**
-   * Firmware reads every entry of the certificate table, and Windows only the first, with those
-   * nested in it. Jsign is of no use here: it reorders signatures and changes their version.
+   * Returns the certificate table with a signature added. Firmware reads every entry, so a UEFI
+   * binary gets a new one. Windows reads only the first, so a further signature is nested there.
+   * Jsign is not used, because it reorders signatures and changes their version.
    */
   private static List<byte[]> table(PeImage image, FileBytes file, ContentInfo added)
       throws IOException {
@@ -76,7 +77,10 @@ final class SignedBinary {
     }
   }
 
-  /** Returns the hash function of the key's signature, which must hold for the original too. */
+  /**
+   * Verifies the key's signature in a binary, and that it also fits any given original. Returns the
+   * name of its hash function.
+   */
   static String verify(Path signed, Optional<Path> original, PublicKey key) throws IOException {
     List<StoredSignature> all = signatures(signed);
     if (all.isEmpty()) {

@@ -61,7 +61,7 @@ final class Spc {
    * @param digest of the indirect data
    */
   record Attributes(Octets digest, Optional<String> description) {
-    /** The digest leaves out the tag and the length of the indirect data. */
+    /** Returns the attributes for the indirect data, whose tag and length are not hashed. */
     static Attributes of(ASN1Sequence indirectData, String hash, Optional<String> description)
         throws IOException {
       ByteArrayOutputStream content = new ByteArrayOutputStream();
@@ -71,7 +71,9 @@ final class Spc {
       return new Attributes(DocumentDigests.hash(hash, content.toByteArray()), description);
     }
 
-    /** Returns empty for any bytes that {@link #encoded} does not write. */
+    /**
+     * Parses signed attributes. Returns empty for any bytes that {@link #encoded} does not write.
+     */
     static Optional<Attributes> parse(byte[] bytes) {
       if (ContentKind.of(bytes) != ContentKind.CMS) {
         return Optional.empty();

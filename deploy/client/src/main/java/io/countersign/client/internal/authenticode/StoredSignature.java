@@ -35,8 +35,8 @@ import org.bouncycastle.cms.SignerInformation;
 /**
  * An Authenticode signature by any tool, parsed and not verified.
  *
- * @param forMsi whether it says that it is for an MSI
- * @param digest what it says that the file's digest is
+ * @param forMsi true if the signature claims to be for an MSI
+ * @param digest the file's digest, as the signature states it
  */
 record StoredSignature(
     CMSSignedData data, boolean forMsi, DigestInfo digest, WithEvidence.SignedBytes signed) {

@@ -50,7 +50,10 @@ public final class ApkSigning {
     }
   }
 
-  /** It begins with its own size, the file's size and the parameters of the hash tree. */
+  /**
+   * Recognises scheme v4, which begins with its own size, the file's size and the parameters of the
+   * hash tree.
+   */
   private static boolean isV4(ByteBuffer data) {
     return data.getInt() == data.limit()
         && data.getLong() > 0
@@ -58,7 +61,10 @@ public final class ApkSigning {
         && data.get() == V4_LOG2_BLOCK_SIZE;
   }
 
-  /** Both have digests, certificates and attributes. v3 has two API levels before the last. */
+  /**
+   * Returns 2 or 3 for data of those schemes. Both have digests, certificates and attributes; v3
+   * has two API levels before the attributes.
+   */
   private static Optional<Integer> v2OrV3(ByteBuffer data) {
     ByteBuffer firstDigest = field(field(data));
     ByteBuffer firstCertificate = field(field(data));

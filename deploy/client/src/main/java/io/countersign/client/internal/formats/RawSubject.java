@@ -8,7 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The subject of a raw signature. */
+/**
+ * Builds the subject of a raw signature's request, so that approvers see the file's SHA-256 when
+ * another hash is signed.
+ */
 public final class RawSubject {
   public static final String FORMAT = "raw";
   private static final String SHA256 = "SHA-256";
@@ -20,7 +23,9 @@ public final class RawSubject {
     return List.of(algorithm.hashAlgorithm(), SHA256);
   }
 
-  /** Returns none if the file's SHA-256 is unknown, or is the request's digest anyway. */
+  /**
+   * Returns the subject; empty if the file's SHA-256 is unknown, or is the request's digest anyway.
+   */
   public static Optional<FileSubject> of(
       String name, SignatureAlgorithm algorithm, long size, Map<String, Octets> digests) {
     Octets sha256 = digests.get(SHA256);

@@ -5,7 +5,10 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
 
-/** Addresses a server that is trusted by its key, so that its URL need not have its name. */
+/**
+ * Rewrites a server's URL to an IP address that this machine can reach. That is safe only for a
+ * server that TLS trusts by its pinned key, and not by its name.
+ */
 public final class PinnedOrigin {
   private PinnedOrigin() {}
 

@@ -24,6 +24,8 @@ import org.bouncycastle.openpgp.PGPSignature;
  */
 public record Adoption(OpenPgpCertificate certificate, SigningKey subkey) {
   /**
+   * Reads the exported primary key that is to adopt the subkey.
+   *
    * @throws FormatException unless the file has one primary key, which could have this subkey
    */
   public static Adoption of(byte[] file, SigningKey subkey) {

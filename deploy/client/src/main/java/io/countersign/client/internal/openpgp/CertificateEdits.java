@@ -37,8 +37,9 @@ import org.bouncycastle.openpgp.operator.bc.BcPGPContentVerifierBuilderProvider;
 import org.bouncycastle.openpgp.operator.jcajce.JcaKeyFingerprintCalculator;
 
 /**
- * The self-signatures that change a certificate. Earlier ones stay in it, because some verifiers
- * judge a signature by what the certificate said at its time.
+ * Builds the self-signatures that change an OpenPGP certificate, and adds them once the ring has
+ * signed. Earlier self-signatures stay, because some verifiers judge a signature by what the
+ * certificate said at its time.
  */
 public record CertificateEdits(
     OpenPgpCertificate certificate, SignatureAlgorithm algorithm, Instant now) {
@@ -56,7 +57,8 @@ public record CertificateEdits(
   private static final String SALT = "salt@notations.sequoia-pgp.org";
 
   /**
-   * Why a key is revoked. Only after a compromise do all verifiers reject its earlier signatures.
+   * The reason for revoking a key. Only after a compromise do all verifiers reject its earlier
+   * signatures.
    */
   public enum Cause {
     SUPERSEDED(RevocationReasonTags.KEY_SUPERSEDED),
@@ -319,7 +321,10 @@ public record CertificateEdits(
     return new KeyExpirationTime(false, end.getEpochSecond() - created.getEpochSecond());
   }
 
-  /** A signature supersedes another only if it is later. */
+  /**
+   * Returns the time for a signature that supersedes {@code old}, which must be at least a second
+   * later.
+   */
   private Instant after(PGPSignature old) {
     return notBefore(old.getCreationTime().toInstant().plusSeconds(1));
   }

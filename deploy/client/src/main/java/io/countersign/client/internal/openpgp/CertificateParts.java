@@ -19,7 +19,10 @@ final class CertificateParts {
   private final KeyPacket first;
   private final PGPPublicKey primary;
 
-  /** A signature is filed under its signed fields, so that altered copies do not add up. */
+  /**
+   * Each part's signatures, keyed by their signed fields, so that copies with altered unhashed
+   * areas count once.
+   */
   private final Map<KeyPacket, Map<Octets, PGPSignature>> signed = new LinkedHashMap<>();
 
   private CertificateParts(KeyPacket first) {
@@ -81,7 +84,10 @@ final class CertificateParts {
             (kept, copy) -> !isIntact(part, kept) && isIntact(part, copy) ? copy : kept);
   }
 
-  /** Anybody can spoil a copy of a signature in its unhashed area. */
+  /**
+   * Returns true if a revocation has no unknown critical subpacket, or a binding has its
+   * back-signature. Anybody can spoil either in a copy's unhashed area.
+   */
   private boolean isIntact(KeyPacket part, PGPSignature one) {
     return SelfSignatures.isRevocation(one)
         ? SelfSignatures.isUnderstood(one)

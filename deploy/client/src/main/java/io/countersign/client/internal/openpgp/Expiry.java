@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** An OpenPGP key's expiry as it is typed: {@code never}, a date, {@code 2y}, or days or weeks. */
 public record Expiry(String text) {
-  /** Programs keep the time in 32 bits. */
+  /** The latest expiry, because OpenPGP programs keep times in 32 bits. */
   private static final Instant LAST = Instant.ofEpochSecond(0xffffffffL);
 
   /** Returns the time, or nothing for never. A date means its start, in UTC. */

@@ -22,9 +22,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The OpenPGP certificates of a ring's keys. The coordinator keeps them and is not trusted: a key's
- * own signature proves its creation time, and so its fingerprint. A requester keeps a copy of each
- * that it has read, and gives it back to a coordinator that has lost it.
+ * Fetches, checks and uploads the OpenPGP certificates of a ring's keys. The coordinator stores
+ * them and is not trusted: a key's own signature proves its creation time, and so its fingerprint.
+ * A requester keeps a copy of each certificate that it has read, and gives it back to a coordinator
+ * that has lost it.
  */
 public record KeyCertificates(RingAccess access) {
   private static final Set<String> FORMATS = Set.of("openpgp", "openpgp-clear", "rpm");
@@ -32,7 +33,9 @@ public record KeyCertificates(RingAccess access) {
 
   private record Body(Octets certificate) {}
 
-  /** Returns a key as a format needs it. */
+  /**
+   * Returns a key for signing in a format. For OpenPGP formats, it has its OpenPGP creation time.
+   */
   public SigningKey forFormat(String key, String format) throws IOException, InterruptedException {
     return isOpenPgp(format) ? identity(key) : access.key(key);
   }
@@ -66,7 +69,10 @@ public record KeyCertificates(RingAccess access) {
         placeOf(listed, certificate.get()).created());
   }
 
-  /** Returns a key's first place in a certificate for which it has signed itself. */
+  /**
+   * Returns the first entry for this key material that the key itself has confirmed, by a
+   * self-signature or a back-signature.
+   */
   public static Optional<OpenPgpCertificate.Key> proved(
       OpenPgpCertificate certificate, PublicKey key) {
     return certificate.find(key).stream()
@@ -75,7 +81,9 @@ public record KeyCertificates(RingAccess access) {
   }
 
   /**
-   * @throws FormatException unless the key has signed for a place in the file
+   * Returns the key's entry in a file of certificates.
+   *
+   * @throws FormatException unless the key itself has signed for that entry
    */
   public static OpenPgpCertificate.Key placeOf(SigningKey key, Octets file) {
     return proved(holding(key, file), key.publicKey())
@@ -141,7 +149,10 @@ public record KeyCertificates(RingAccess access) {
         .orElse(given);
   }
 
-  /** An older backup must neither drop a revocation nor change a fingerprint unnoticed. */
+  /**
+   * Merges this requester's copy with the coordinator's, so that a coordinator restored from an
+   * older backup can neither drop a revocation nor change a fingerprint unnoticed.
+   */
   private static Octets reconciled(SigningKey key, Octets kept, Octets stored) {
     OpenPgpCertificate.Key known = placeOf(key, kept);
     OpenPgpCertificate.Key offered = placeOf(key, stored);
@@ -249,7 +260,10 @@ public record KeyCertificates(RingAccess access) {
         : Optional.of(Octets.of(Files.readAllBytes(file.get())));
   }
 
-  /** The temporary file has a unique name, because several commands may write at once. */
+  /**
+   * Replaces a file atomically. The temporary file has a unique name, because several commands may
+   * write at once.
+   */
   private static void write(Path file, Octets certificate) throws IOException {
     Path temporary = Files.createTempFile(file.resolveSibling(""), "openpgp-", ".new");
     Files.write(temporary, certificate.toByteArray(), StandardOpenOption.SYNC);

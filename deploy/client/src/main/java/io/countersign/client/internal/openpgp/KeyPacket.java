@@ -21,8 +21,8 @@ import org.bouncycastle.openpgp.PGPSignature;
 import org.bouncycastle.openpgp.operator.bc.BcKeyFingerprintCalculator;
 
 /**
- * One packet of a key file, not yet parsed. The library loses its place after a packet that it
- * cannot read, and keyrings hold such packets by other people.
+ * One unparsed packet of an OpenPGP key file. Files are split here, because Bouncy Castle loses its
+ * place after a packet that it cannot read, and keyrings hold such packets by other people.
  */
 record KeyPacket(int tag, Octets body) {
   /** Returns the packets of a binary file, or of all armored blocks in a text. */

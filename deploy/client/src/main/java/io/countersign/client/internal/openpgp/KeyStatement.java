@@ -64,12 +64,13 @@ public record KeyStatement(
   }
 
   /**
-   * The fields of this record, and issuers, preferences, features and the mark of a first user ID.
+   * The subpacket types that need no warning: this record's fields, issuers, preferences, features
+   * and the mark of a primary user ID.
    */
   private static final Set<Integer> USUAL =
       Set.of(2, 9, 27, 29, 16, 33, 11, 21, 22, 23, 34, 39, 30, 25, 32);
 
-  /** By the bits of the key flags. */
+  /** The names of the key flags, by bit. */
   private static final List<String> USES =
       List.of("certify", "sign", "encrypt messages", "encrypt storage", "be split", "authenticate");
 
@@ -77,7 +78,10 @@ public record KeyStatement(
   private static final int TRAILER_EDGE_BYTES = 6;
   private static final byte USER_ID_PREFIX = (byte) 0xb4;
 
-  /** Returns nothing unless every byte is accounted for, and has only one reading. */
+  /**
+   * Parses the bytes that a key signature hashes. Returns empty unless every byte is accounted for,
+   * and has only one reading.
+   */
   public static Optional<KeyStatement> of(byte[] hashed) {
     try {
       return act(Trailer.typeEnding(hashed).orElse(0)).isEmpty()
@@ -146,7 +150,10 @@ public record KeyStatement(
         Instant.ofEpochSecond(Integer.toUnsignedLong(body.getInt())));
   }
 
-  /** Programs differ on which of two equal subpackets counts, so a repeated one is refused. */
+  /**
+   * Reads the hashed subpackets by type. A usual type that is repeated is refused, because programs
+   * differ on which one counts.
+   */
   private static Map<Integer, byte[]> subpackets(ByteBuffer in) throws IOException {
     require(in.getInt(in.limit() - Integer.BYTES) == in.remaining() - TRAILER_EDGE_BYTES);
     in.position(in.position() + TRAILER_EDGE_BYTES - Short.BYTES);

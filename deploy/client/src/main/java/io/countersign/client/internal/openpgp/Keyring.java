@@ -22,15 +22,18 @@ import org.bouncycastle.openpgp.PGPSignature;
  */
 public record Keyring(List<OpenPgpCertificate> certificates) {
   /**
-   * A signature that holds.
+   * The result for a cryptographically valid signature.
    *
    * @param lapsed true if every key that signed has expired, is revoked or is not valid yet
    */
   public record Verdict(String sentence, boolean lapsed) {}
 
   private record Issuer(OpenPgpCertificate certificate, OpenPgpCertificate.Key key) {
-    /** Anybody can claim and revoke a subkey that has not agreed, so that counts for nothing. */
-    boolean isJudged() {
+    /**
+     * Returns true for a signing key or a revoked primary key. A subkey without a back-signature is
+     * ignored, because anybody could claim and revoke it.
+     */
+    boolean countsAsIssuer() {
       return key.signs() || (key.isPrimary() && key.revocation().isPresent());
     }
 
@@ -99,7 +102,8 @@ public record Keyring(List<OpenPgpCertificate> certificates) {
         // Of two certificates with one subkey, one that has lapsed decides.
         Optional<Issuer> issuer =
             issuers()
-                .filter(known -> known.isJudged() && Signatures.names(one, known.key().packet()))
+                .filter(
+                    known -> known.countsAsIssuer() && Signatures.names(one, known.key().packet()))
                 .min(Comparator.comparing(known -> known.lapse(now).isEmpty()));
         if (issuer.isPresent()) {
           judge(one, issuer.get(), data);

@@ -37,10 +37,10 @@ public final class OpenPgpCertificate {
   private final List<UserId> userIds = new ArrayList<>();
   private final List<Key> keys = new ArrayList<>();
 
-  /** The text is untrusted. */
+  /** A user ID with its newest certification. The text is untrusted. */
   public record UserId(String text, Octets raw, PGPSignature certification) {}
 
-  /** The reason is a code of RFC 9580, section 5.2.3.31. */
+  /** A verified revocation. The reason is a code of RFC 9580, section 5.2.3.31. */
   public record Revocation(Instant time, int reason, String text) {
     private static Revocation of(PGPSignature signature) {
       Instant time = signature.getCreationTime().toInstant();
@@ -165,7 +165,10 @@ public final class OpenPgpCertificate {
     }
   }
 
-  /** Unlike a key, a revoked user id comes back with a newer certification. */
+  /**
+   * Adds a user ID if it was certified after its last revocation. Unlike a key, a revoked user ID
+   * can come back.
+   */
   private void addUserId(KeyPacket part) {
     Instant revoked =
         revocations(part).map(Revocation::time).max(Comparator.naturalOrder()).orElse(Instant.MIN);
@@ -175,7 +178,10 @@ public final class OpenPgpCertificate {
         .ifPresent(one -> userIds.add(new UserId(text, part.body(), one)));
   }
 
-  /** As in gpg, a property is the direct signature's, or else the newest user id's that has it. */
+  /**
+   * Adds the primary key. As in gpg, each property comes from the direct signature, or else from
+   * the newest user ID that states it.
+   */
   private void addPrimary(KeyPacket part) {
     List<PGPSignature> ranked =
         Stream.concat(binding(part).stream(), userIds.stream().map(UserId::certification)).toList();
@@ -211,7 +217,10 @@ public final class OpenPgpCertificate {
         .reduce((older, newer) -> newer);
   }
 
-  /** A thief cannot hide "compromised" behind a later, milder reason. */
+  /**
+   * Returns the earliest revocation, preferring one for compromise, so that a thief cannot hide
+   * that behind a milder reason.
+   */
   private Optional<Revocation> revocation(KeyPacket part) {
     return revocations(part)
         .min(
@@ -224,7 +233,10 @@ public final class OpenPgpCertificate {
     return parts.signatures(part).stream().filter(SelfSignatures::isRevocation).map(Revocation::of);
   }
 
-  /** Keys from before there were flags may do everything. */
+  /**
+   * Returns true if the first signature with key flags allows signing. A self-signed key without
+   * any flags predates them, and may sign.
+   */
   private static boolean maySign(List<PGPSignature> ranked) {
     return ranked.stream()
         .map(PGPSignature::getHashedSubPackets)
@@ -234,7 +246,7 @@ public final class OpenPgpCertificate {
         .orElse(!ranked.isEmpty());
   }
 
-  /** A key also ends when the last of its self-signatures does. */
+  /** Returns the key's stated expiry, or the end of its last self-signature if that is earlier. */
   private static Optional<Instant> expiry(PGPPublicKey key, List<PGPSignature> ranked) {
     return earlier(
         ranked.stream()

@@ -10,8 +10,8 @@ import java.util.Set;
 import org.bouncycastle.bcpg.PacketTags;
 
 /**
- * Other keys' signatures on a certificate. They are not verified, but users' trust may rest on
- * them.
+ * Carries other people's certifications over into a changed OpenPGP certificate. They are not
+ * verified, but users' trust may rest on them.
  */
 public final class OthersSignatures {
   private static final Set<Integer> PARTS =

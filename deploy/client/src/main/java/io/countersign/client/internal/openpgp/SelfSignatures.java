@@ -30,7 +30,9 @@ final class SelfSignatures {
 
   private SelfSignatures() {}
 
-  /** Returns true if the signer made it for this part of the primary key's certificate. */
+  /**
+   * Returns true if the signature is the signer's, over this part of the primary key's certificate.
+   */
   static boolean holds(
       PGPSignature one, PGPPublicKey signer, PGPPublicKey primary, KeyPacket part) {
     int type = one.getSignatureType();

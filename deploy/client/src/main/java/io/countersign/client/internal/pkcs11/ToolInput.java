@@ -9,8 +9,9 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
 /**
- * The tool's stream, read ahead in another thread. Only a read shows that the tool has gone, and
- * the thread that answers it may be waiting for approvers.
+ * Reads a PKCS#11 client's connection ahead on another thread, to notice when the client
+ * disconnects. The thread that answers the client cannot notice, because it may be waiting for
+ * approvers.
  */
 final class ToolInput extends InputStream {
   private static final int PART_BYTES = 4096;

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The structure of both headers of a package: the magic number, two lengths, an index and the
- * values. The first entry marks the region, and its value repeats how many entries that has.
+ * Parses and encodes the table that both headers of an RPM package use: a magic number, two
+ * lengths, an index and the values. The first entry marks the region, and its value repeats the
+ * number of entries.
  */
 final class TagTable {
   /** The length of the part before the index, and of each entry. */
@@ -63,7 +64,7 @@ final class TagTable {
       require(tag > region && type > 0 && type < WIDTHS.length && count > 0);
       require(offset >= end && offset == aligned(offset, type) && (type != STRING || count == 1));
       end = end(store, type, offset, count);
-      // Of two values for one tag, an approver could be shown another than rpm uses.
+      // Refuse a repeated tag: an approver could be shown one value while rpm uses the other.
       require(values.put(tag, new Value(type, count, store.slice(offset, end - offset))) == null);
     }
   }
@@ -106,7 +107,7 @@ final class TagTable {
     return values.containsKey(tag);
   }
 
-  /** Refuses a value of another type. */
+  /** Returns a tag's value, if present. A value of another type is refused as malformed. */
   Optional<Value> get(int tag, int type) {
     Value value = values.get(tag);
     require(value == null || value.type() == type);

@@ -13,11 +13,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Recognizes copies of a verified chain. The first is hashed, and later ones are compared with its
- * bytes, which is faster. Thread-safe.
+ * Checks whether a party's record files equal a chain that is already verified. The first copy is
+ * hashed, and later ones are compared with its bytes, which is faster. Thread-safe.
  */
 final class ChainCopies {
-  /** Each line has its own reference, since a whole chain need not fit into the heap. */
+  /**
+   * The digest and texts of the last matching copy. Each text has its own soft reference, because a
+   * whole chain may not fit into the heap.
+   */
   private record Hashed(Octets digest, List<SoftReference<byte[]>> lines) {}
 
   private volatile @Nullable Hashed last;
@@ -49,7 +52,10 @@ final class ChainCopies {
     return true;
   }
 
-  /** Record 0 is stored without a line end, and the others with one. */
+  /**
+   * Returns true if the file has exactly this line. Record 0 is stored without a line end, and the
+   * others with one.
+   */
   private static boolean holds(Path file, byte[] line) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] found = new byte[line.length + 2];

@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** One of the people of a temporary ring, whose commands use a card and a connection file. */
+/** A person in a benchmark's temporary ring, whose commands are run with a card and timed. */
 record TrialApprover(TrialRing ring, TrialCards cards) {
   /** The usual names of trial cards are taken by the ring's machines. */
   private static final List<String> NAMES = List.of("person-1", "person-2", "person-3");

@@ -8,7 +8,8 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /**
- * An administrator's pass for one coordinator. The card signs another when its challenge expires.
+ * Authenticates an administrator's calls to one coordinator with a reusable pass that their card
+ * has signed. The card signs a new pass when the coordinator's challenge expires.
  */
 final class ProposerPass {
   private static final String HEADER = "Countersign-Proposer";
@@ -28,19 +29,19 @@ final class ProposerPass {
       Duration timeout,
       UnaryOperator<HttpRequest.Builder> complete)
       throws InterruptedException {
-    String first = otherThan("", pinned);
+    String first = passOtherThan("", pinned);
     try {
       return pinned.send(target, timeout, call -> complete.apply(call).header(HEADER, first));
     } catch (ClientException e) {
       if (!CheckCodes.ofRefusal(String.valueOf(e.getMessage())).equals("call:challenge")) {
         throw e;
       }
-      String next = otherThan(first, pinned);
+      String next = passOtherThan(first, pinned);
       return pinned.send(target, timeout, call -> complete.apply(call).header(HEADER, next));
     }
   }
 
-  private synchronized String otherThan(String useless, CoordinatorConnection pinned)
+  private synchronized String passOtherThan(String useless, CoordinatorConnection pinned)
       throws InterruptedException {
     if (pass.equals(useless)) {
       pass = calls.sign(pinned, TARGET, "");

@@ -22,13 +22,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The signature of an ended request, as a file to download.
+ * Rebuilds a signature file from a request's evidence, for download in the console.
  *
  * @param extension follows the signed file's name
  * @param whole false for the raw value, if the format's file cannot be made from the request alone
  */
 record EvidenceSignature(String extension, Octets content, boolean whole) {
   /**
+   * Returns the file to download; empty for a key that unwraps.
+   *
    * @param ring as it was at the time of signing
    * @param findings of verified evidence
    */
@@ -73,7 +75,8 @@ record EvidenceSignature(String extension, Octets content, boolean whole) {
   }
 
   /**
-   * Returns nothing unless the format would write exactly the parameters that the request states.
+   * Encodes the signature in its format. Returns empty unless the format would write exactly the
+   * parameters that the request states.
    */
   private static Optional<EvidenceSignature> encoded(
       SigningRequest request, NamedFile file, SigningKey key, Octets value) throws IOException {

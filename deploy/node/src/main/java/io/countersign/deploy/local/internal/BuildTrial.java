@@ -5,9 +5,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The changes that {@code node update} makes to a node's choice of build. */
+/**
+ * Switches a node to another build on trial, for {@code node update}, and then keeps or undoes the
+ * switch.
+ */
 public record BuildTrial(BuildChoice choice) {
-  /** Chooses a build on trial. The way back of an unfinished trial stays. */
+  /** Selects a build on trial. If a trial is already unfinished, its fallback build is kept. */
   public void begin(String hash) throws IOException {
     if (!choice.isOnTrial()) {
       PrivateFiles.replace(choice.trial(), choice.chosen() + "\n");

@@ -11,22 +11,28 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Control of a path's target. Root opens it for the service user only if the caller controls it.
+ * Classifies a path by whether the service user could redirect it. Root opens a path on that user's
+ * behalf only if the caller alone controls it.
  */
 public enum PathControl {
-  /** It exists, and the user can replace no part of it. */
+  /** The path exists, and the service user can replace no part of it. */
   CALLER,
-  /** It does not exist. The user may be able to create it at any moment. */
+  /** The path does not exist. The service user may be able to create it at any moment. */
   MISSING,
-  /** It leads through something of the user's. */
+  /** The path leads through an entry that the service user owns. */
   USER,
-  /** It leads through another's directory in which the user can replace entries. */
+  /**
+   * The path leads through someone else's directory in which the service user can replace entries.
+   */
   SHARED;
 
   private static final int STICKY = 0x200;
   private static final int MAX_LINKS = 40;
 
-  /** Walks down from the root, link by link, so that the user cannot change what has passed. */
+  /**
+   * Classifies a path. Walks down from the root, link by link, so that the user cannot change a
+   * part that was already checked.
+   */
   public static PathControl of(Path path, String user) throws IOException {
     Path descriptors = Path.of("/proc/" + ProcessHandle.current().pid(), "fd");
     List<Path> rest = names(path.toAbsolutePath());

@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
-/** Fits a node's addresses to its machine at each start, so also after a move or a restore. */
+/**
+ * Chooses the local addresses that a node binds. It does so at each start, so they also fit after a
+ * move or a restore.
+ */
 public record OwnHost(Network network) {
   /** Java binds this for IPv6 too. */
   public static final String WILDCARD = "0.0.0.0";
@@ -60,7 +63,10 @@ public record OwnHost(Network network) {
     }
   }
 
-  /** A node whose file has {@code bind} listens exactly where that says. */
+  /**
+   * Returns the configuration with the addresses to bind. It is unchanged if {@code node.conf} has
+   * {@code bind}.
+   */
   public NodeConfig applied(Path conf, NodeConfig config) {
     if (Hocon.parse(conf, reportedBefore -> {}).hasPath("bind")) {
       return config;

@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's membership of the cluster, in an actor system apart from that of its role. Akka lets a
- * system join only once. This one is replaced whenever it ends, while the role keeps what it has in
- * memory: unlocked shares, people's answers and their sessions. Messages in between are lost, as in
- * any outage.
+ * Keeps a node in the cluster across outages, without restarting its role. Akka lets an actor
+ * system join only once, so the cluster member has its own system, which is replaced whenever it
+ * ends. The role keeps what it has in memory: unlocked shares, people's answers and their sessions.
+ * Messages in between are lost, as in any outage.
  */
 public final class RejoiningCluster implements Outbox, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RejoiningCluster.class);

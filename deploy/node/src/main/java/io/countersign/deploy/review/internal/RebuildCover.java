@@ -8,11 +8,14 @@ import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import java.util.List;
 import java.util.Optional;
 
-/** Says whether a key's rebuilders stand between every requester and a signature. */
+/**
+ * Describes for approvers how many sites must rebuild a file before a key signs it, or who could
+ * approve it without any build.
+ */
 public final class RebuildCover {
   private RebuildCover() {}
 
-  /** Returns a sentence, if the key has any rebuilder. */
+  /** Returns that description; empty if the key has no rebuilder. */
   public static Optional<String> of(Configuration content, String name) {
     Roster roster = Roster.of(content);
     List<RingRecord.AgentEntry> able = roster.able(name);

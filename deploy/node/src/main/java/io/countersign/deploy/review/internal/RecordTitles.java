@@ -28,7 +28,10 @@ import org.slf4j.LoggerFactory;
 
 /** The titles of a ring's changes, from one pass over a coordinator's records. Not thread-safe. */
 public final class RecordTitles implements ChangeTitles {
-  /** A proposal can be read only against the state that it was made for. */
+  /**
+   * The number of recent ring states to keep. A proposal can be read only against the state that it
+   * was made for.
+   */
   private static final int STATES_KEPT = 16;
 
   private static final int MOST_PROPOSALS = 4096;
@@ -38,10 +41,13 @@ public final class RecordTitles implements ChangeTitles {
   private final RecordTaker.Keeper records;
   private final Deque<Ring> states = new ArrayDeque<>();
 
-  /** By the request's digest, because its name is the requester's choice. */
+  /**
+   * The titles of applied records, by the request's digest. Its name would not do, because the
+   * requester chooses that.
+   */
   private final Map<String, String> made = new HashMap<>();
 
-  /** By the request's id. */
+  /** The titles of proposed records, by the request's id. */
   private final Map<String, Optional<String>> proposed = new HashMap<>();
 
   private boolean warned;

@@ -3,7 +3,10 @@ package io.countersign.service.internal.assessment;
 import io.countersign.coordinator.internal.assessment.Step;
 import java.util.List;
 
-/** Words the steps on a service's own machine. A site's host needs sudo, and has no requester. */
+/**
+ * Builds the steps that findings advise for a crypto service's own machine. On a site's host they
+ * use sudo, and need no requester there.
+ */
 record HostSteps(ServiceFacts facts) {
   Step there(Step step) {
     return (facts.onSite() ? step.asRoot() : step).at(facts.node());
@@ -13,7 +16,10 @@ record HostSteps(ServiceFacts facts) {
     return "the node's log" + typed("journalctl -u " + unit());
   }
 
-  /** Returns how a site deletes one of the service's files, in parentheses; or nothing. */
+  /**
+   * Returns the command that deletes one of the service's files at a site, in parentheses; empty
+   * elsewhere.
+   */
   String deleting(String file) {
     return typed("-u countersign rm " + facts.folder().resolve(file));
   }

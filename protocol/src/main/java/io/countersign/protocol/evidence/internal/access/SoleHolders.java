@@ -41,7 +41,7 @@ public final class SoleHolders {
    * Returns the nodes that could approve under a registration. A node that serves a role's holder
    * can act as the role, unless the holder approves at that device too and so counts only once.
    */
-  private static Stream<String> trusted(
+  private static Stream<String> nodesActingFor(
       Configuration content, List<Approver> approvers, Approver one) {
     Delegations all = content.policy().delegations();
     Stream<String> throughHolders =
@@ -57,13 +57,16 @@ public final class SoleHolders {
     return Stream.concat(all.trustedBy(one.name()).stream(), throughHolders);
   }
 
-  /** Assigns each held or served key to the first of its nodes that matches. */
+  /**
+   * Returns the approvers, each assigned to the first matching node that holds or serves their key.
+   * An approver without such a node is unchanged.
+   */
   static List<Approver> hosted(
       Configuration content, List<Approver> approvers, Predicate<String> node) {
     return approvers.stream()
         .map(
             one ->
-                trusted(content, approvers, one)
+                nodesActingFor(content, approvers, one)
                     .filter(node)
                     .findFirst()
                     .map(at -> new Approver(one.name(), one.device(), at))
@@ -82,10 +85,10 @@ public final class SoleHolders {
     return Stream.concat(
             Stream.of(approvers),
             approvers.stream()
-                .flatMap(one -> trusted(content, approvers, one))
+                .flatMap(one -> nodesActingFor(content, approvers, one))
                 .distinct()
                 .map(node -> hosted(content, approvers, node::equals)))
-        .flatMap(view -> sole(key.threshold(), quorums, view).stream())
+        .flatMap(view -> firstSoleHolder(key.threshold(), quorums, view).stream())
         .findFirst();
   }
 
@@ -102,7 +105,7 @@ public final class SoleHolders {
   }
 
   /** Returns the first holder by name whose own cards meet enough quorums. */
-  private static Optional<String> sole(
+  private static Optional<String> firstSoleHolder(
       int threshold, Map<String, Integer> quorums, List<Approver> approvers) {
     Map<String, Map<String, Integer>> cards = new TreeMap<>();
     approvers.stream()
@@ -114,12 +117,12 @@ public final class SoleHolders {
                     .computeIfAbsent(one.holder(), none -> new HashMap<>())
                     .merge(one.device(), 1, Integer::sum));
     return cards.entrySet().stream()
-        .filter(holder -> met(quorums, holder.getValue()) >= threshold)
+        .filter(holder -> quorumsMet(quorums, holder.getValue()) >= threshold)
         .map(Map.Entry::getKey)
         .findFirst();
   }
 
-  private static long met(Map<String, Integer> quorums, Map<String, Integer> cards) {
+  private static long quorumsMet(Map<String, Integer> quorums, Map<String, Integer> cards) {
     return quorums.entrySet().stream()
         .filter(quorum -> cards.getOrDefault(quorum.getKey(), 0) >= quorum.getValue())
         .count();

@@ -21,7 +21,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 
-/** The coordinator's drafts of an {@link AutomaticRecord}, and its requests for them. */
+/**
+ * Builds an {@link AutomaticRecord}, which completes a resharing or revokes a leaving device, and
+ * the coordinator's request to sign that record.
+ */
 public final class AutomaticDrafts {
 
   private AutomaticDrafts() {}

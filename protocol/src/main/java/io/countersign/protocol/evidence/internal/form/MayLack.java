@@ -5,7 +5,10 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/** The components of a record that are null if its JSON lacks them. A stated null is refused. */
+/**
+ * Names the components of a Java record that its JSON may omit. They are then null. An explicit
+ * JSON null is refused.
+ */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 public @interface MayLack {

@@ -34,7 +34,10 @@ public record AdminKey(PublicKey key) {
     return KeyType.of(key);
   }
 
-  /** Returns its only algorithm. With another, a device would commit to an unusable signature. */
+  /**
+   * Returns the only algorithm that may sign records. With another, a device would commit to a
+   * signature that no node accepts.
+   */
   public SignatureAlgorithm algorithm() {
     return type().defaultAlgorithm();
   }
@@ -68,7 +71,7 @@ public record AdminKey(PublicKey key) {
     };
   }
 
-  /** Like {@link Jws#verify}. */
+  /** Verifies that this key signed the JWS, and fails as {@link Jws#verify} does. */
   public void verify(Jws jws, String check) {
     jws.verify(KeyType.joseName(algorithm()), serial(), this::verifies, check);
   }

@@ -7,8 +7,9 @@ import io.countersign.protocol.evidence.RingRecord;
 import java.util.stream.Stream;
 
 /**
- * Comparisons of a record's texts. An Ed25519 admin key that signs a record again, as after a
- * failover, gives it another signature, and both texts are that one record.
+ * Decides whether two signed texts are the same configuration record. Equal strings are not
+ * required: an Ed25519 admin key that signs a record again, as after a failover, gives another
+ * signature.
  */
 public final class RecordTexts {
   private RecordTexts() {}

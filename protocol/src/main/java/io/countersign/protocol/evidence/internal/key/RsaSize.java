@@ -2,7 +2,7 @@ package io.countersign.protocol.evidence.internal.key;
 
 import io.countersign.protocol.evidence.Ring;
 
-/** The size in bits of an RSA key for which nobody names one. */
+/** Chooses the default size, in bits, of a new RSA key or lock. */
 public final class RsaSize {
   /** As strong as Ed25519, by NIST SP 800-57. */
   private static final int LIKE_ED25519 = 3072;

@@ -6,14 +6,17 @@ import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
 import java.util.List;
 
-/** The form that an ACME key's limits must have. */
+/** Validates the limits of a key that issues by ACME. */
 final class AcmeLimits {
   static final Duration ORDER_LIFE = Duration.ofHours(2);
   private static final Duration SHORTEST = ORDER_LIFE.plusHours(1);
 
   private AcmeLimits() {}
 
-  /** Checks the url: rule of any key, and that the limits of an ACME key leave nothing open. */
+  /**
+   * Checks the url: rule of any key. For an ACME key, also requires bounds on its names, purposes
+   * and lifetimes.
+   */
   static void requireForm(AccessPolicy.Limits limits, List<String> purposes) {
     long urls = limits.permitted().stream().filter(rule -> rule.startsWith(CaUrls.RULE)).count();
     require(

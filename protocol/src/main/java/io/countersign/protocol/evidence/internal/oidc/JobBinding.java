@@ -6,7 +6,10 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 
-/** Makes the requests that {@link JobRequests} verifies. */
+/**
+ * Binds a signing request to a CI job's credential, and signs it with the job's key. {@link
+ * JobRequests} verifies the result.
+ */
 public final class JobBinding {
   private JobBinding() {}
 
@@ -15,7 +18,10 @@ public final class JobBinding {
     return bound(request, job, request.notBefore());
   }
 
-  /** Does the same, and moves the request's validity so that it begins at this second. */
+  /**
+   * Returns the request bound to the credential, with its validity moved to begin at {@code start},
+   * in epoch seconds.
+   */
   public static SigningRequest bound(SigningRequest request, JobCredential job, long start) {
     byte[] blank = Json.write(with(request, start, "0".repeat(JobRequests.NONCE_DIGITS)));
     return with(

@@ -11,7 +11,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** The options that say how a change is asked for, whoever asks. */
+/** The options shared by all ring changes, such as the wait, the validity and the note. */
 public final class ChangeTerms {
   @Spec private CommandSpec spec = CommandSpec.create();
 

@@ -15,7 +15,10 @@ import picocli.CommandLine.ParseResult;
 final class TypedCommand {
   private TypedCommand() {}
 
-  /** Leaves out what suited only that run: its wait, and the cancelling of other changes. */
+  /**
+   * Returns the parsed command line without {@code --wait} and {@code --replace-pending}, which
+   * suited only this run.
+   */
   static Optional<Invocation> of(CommandSpec spec) {
     CommandLine line = spec.commandLine();
     if (line == null || line.getParseResult() == null) {

@@ -40,8 +40,8 @@ public final class ProposerOptions {
   }
 
   /**
-   * Returns the card's holder, unless the requester acts. The environment alone never displaces
-   * one.
+   * Returns the card's holder, or empty if the requester acts. Environment variables select a card
+   * only in a home that has no requester and no node.
    */
   public Optional<Proposer> proposer(RingOptions options) {
     if (connection.isEmpty() && !card.isTyped()) {

@@ -11,16 +11,20 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs a less trusted process in this one's place. It never holds the caller's terminal: for its
- * prompts it gets one of its own.
+ * Runs a less trusted child process, and relays its input and output. The child never holds the
+ * caller's terminal: for prompts it gets its own pseudo-terminal.
  */
 public final class RelayedProcess {
-  /** A descendant may keep a pipe open for ever. */
+  /**
+   * The longest wait for output after the child exits. A descendant may keep a pipe open for ever.
+   */
   private static final long DRAIN_MILLIS = 60_000;
 
   private RelayedProcess() {}
 
   /**
+   * Runs the command, and returns its exit code.
+   *
    * @param hidden a prefix of paths that is removed from the output
    */
   @SuppressWarnings("SystemOut")
@@ -79,7 +83,10 @@ public final class RelayedProcess {
     return thread;
   }
 
-  /** Passes bytes on as they come, except those that are or may become {@code hidden}. */
+  /**
+   * Copies a stream, and removes each occurrence of {@code hidden}. Only bytes that may begin one
+   * are held back.
+   */
   private static void relay(InputStream in, OutputStream out, String hidden) throws IOException {
     byte[] buffer = new byte[8192];
     String held = "";

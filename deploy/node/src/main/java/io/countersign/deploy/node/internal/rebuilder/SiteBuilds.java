@@ -13,7 +13,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Runs comparisons outside the machines' actors, and hands each result out once. */
+/**
+ * Compares requests with the site's own builds on a worker thread, so that the rebuilders' actors
+ * never block. A rebuilder polls, and gets each result once.
+ */
 public final class SiteBuilds implements Builds {
   static final int MAX_OPEN = 32;
 
