@@ -86,11 +86,10 @@ public record KeyRecord(
         "version " + v + ", this program knows " + VERSION + " to " + LATEST_VERSION);
     Name.require("key", name);
     check(version >= 1, "record version must be at least 1, got " + version);
-    KeyType type = KeyType.ofFamilies(families.keySet());
+    KeyType type = typeOf(families.keySet());
     checkPurposes(v, purpose, type);
     int n = devices.size();
     check(threshold >= 2 && threshold <= n, "need 2 <= t <= n, got t=" + threshold + " n=" + n);
-    check(!families.isEmpty(), "no sharing family");
     Set<String> names = new HashSet<>();
     Set<String> serials = new HashSet<>();
     for (int i = 0; i < n; i++) {
@@ -122,6 +121,14 @@ public record KeyRecord(
 
   public Purposes purposes() {
     return Purposes.ofField(purpose);
+  }
+
+  private static KeyType typeOf(Set<String> families) {
+    try {
+      return KeyType.ofFamilies(families);
+    } catch (IllegalArgumentException e) {
+      throw new EvidenceException("key-record", Printable.cause(e));
+    }
   }
 
   /** Returns true for a key of purpose {@code unwrap}, which never signs. */

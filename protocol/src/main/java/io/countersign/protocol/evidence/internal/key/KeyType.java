@@ -17,6 +17,7 @@ import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.math.BigInteger;
 import java.security.PublicKey;
+import java.security.interfaces.RSAPublicKey;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -60,17 +61,50 @@ public enum KeyType {
     return of(key.record());
   }
 
+  /**
+   * Returns the type of a public key.
+   *
+   * @throws IllegalArgumentException if the key is neither RSA nor Ed25519
+   */
   public static KeyType of(PublicKey key) {
-    return Ed25519Keys.isEd25519(key) ? ED25519 : RSA;
+    if (key instanceof RSAPublicKey) {
+      return RSA;
+    }
+    if (Ed25519Keys.isEd25519(key)) {
+      return ED25519;
+    }
+    throw new IllegalArgumentException(
+        "unknown key type " + key.getAlgorithm() + ": give an RSA or Ed25519 key");
   }
 
+  /**
+   * Returns the type of a key with these sharing families.
+   *
+   * @throws IllegalArgumentException unless there are some, and all are known and of one type
+   */
   public static KeyType ofFamilies(Set<String> labels) {
-    return labels.contains(Family.FROST.label()) ? ED25519 : RSA;
+    List<KeyType> types =
+        labels.stream().map(label -> of(Family.fromLabel(label))).distinct().toList();
+    if (types.size() != 1) {
+      throw new IllegalArgumentException(
+          types.isEmpty() ? "no sharing family" : "an Ed25519 key has one family, and none of RSA");
+    }
+    return types.get(0);
   }
 
-  /** For plans and views, whose formats state only a size. */
+  /**
+   * Returns the type of a key in a plan or view, whose formats state only a size.
+   *
+   * @throws IllegalArgumentException for a size that no ring's key has
+   */
   public static KeyType ofBits(int bits) {
-    return bits == ED25519_BITS ? ED25519 : RSA;
+    return switch (bits) {
+      case ED25519_BITS -> ED25519;
+      case 2048, 3072, 4096 -> RSA;
+      default ->
+          throw new IllegalArgumentException(
+              "no key type has " + bits + " bits: use 2048, 3072 or 4096 for RSA");
+    };
   }
 
   /** Returns the key of a sharing, whose modulus is an encoded point for Ed25519. */
