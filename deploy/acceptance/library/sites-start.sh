@@ -18,14 +18,16 @@ add_a_key() {
   follow approve
   follow '--wait 5m'
 
-  patiently 4 further ada 'echo further >further && countersign sign further --key release --wait 0'
+  patiently 4 further ada 'echo further >further && countersign sign further --key release --as openpgp --wait 0'
   grep -oP -m 1 '^request \K[0-9a-f]{64}' "$work/further.log" >"$work/further.id"
-  patiently 3 further ada "countersign approve $(cat "$work/further.id") --card ada.card --connection .countersign/ceremonies/team-*/team.connection"
+  patiently 3 further ada "countersign approve $(cat "$work/further.id") --document further --card ada.card --connection .countersign/ceremonies/team-*/team.connection"
   has_line 'own request' "$work/further.log" || fail "Ada is not told why she does not count: $(cat "$work/further.log")"
-  approve further ben
-  approve further cy
-  until_true 300 is_signed further
-  on user@ada 'countersign key public release >release.pem && openssl pkeyutl -verify -pubin -inkey release.pem -rawin -in further -sigfile further.sig' >/dev/null ||
+  local person
+  for person in ben cy; do
+    patiently 0 further $person "echo further >further && countersign approve $(cat "$work/further.id") --document further --card $person.card --connection team.connection"
+  done
+  until_true 300 on user@ada 'countersign sign further --key release --as openpgp --wait 1m'
+  on user@ada 'countersign key public release >release.pem && countersign verify further further.asc --public-key release.pem' >/dev/null ||
     fail "the signature of the further key"
   stage "a further key signs, and Ada does not count for her own request"
 }

@@ -2,7 +2,7 @@
 # A local ring signs what projects ship, and stock verifiers judge the results. Each step needs only the step 'ring'.
 #
 # Machines approve for the keys main, built, tsa and ed, which is Ed25519. Two people approve for release, and their cards lock it.
-# The step 'rebuilders' is last, because it upgrades the ring.
+# The steps 'rebuilders' and 'limited' are last, because they upgrade the ring.
 steps=(
   ring
   packages
@@ -15,6 +15,7 @@ steps=(
   windows
   hooks
   rebuilders
+  limited
 )
 people=$work/people
 approvers='pia ravi'

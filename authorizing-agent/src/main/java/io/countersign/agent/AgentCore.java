@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.policy.Comparison;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol;
@@ -102,6 +103,9 @@ final class AgentCore {
           memory.counted().with(ask.request(), check.charges(request), check.rules(), asked.now());
       ApprovalPolicy.Decision decision = decide(request);
       BuildCheck build = BuildCheck.of(request);
+      if (decision instanceof ApprovalPolicy.Approve) {
+        Comparison.of(request.ring(), request.signed(), request.content()).require(build.seen());
+      }
       Optional<Refusal> unbuilt =
           decision instanceof ApprovalPolicy.Approve ? build.objection(builds) : Optional.empty();
       if (unbuilt.isPresent()) {

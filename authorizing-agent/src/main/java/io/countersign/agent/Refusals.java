@@ -1,6 +1,7 @@
 package io.countersign.agent;
 
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.internal.policy.Comparison;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.wire.AgentProtocol.AskApproval;
 import io.countersign.protocol.wire.AgentProtocol.Declined;
@@ -12,27 +13,18 @@ import java.util.Set;
 /** Builds the refusals that an approvers' node sends to a coordinator. */
 final class Refusals {
   private static final Map<String, Code> CODES =
-      Map.of(
-          "request:expired",
-          Code.EXPIRED,
-          "request:not-yet",
-          Code.EXPIRED,
-          "request:digest-only",
-          Code.NOT_AUTHORIZED,
-          "content:kind",
-          Code.NOT_AUTHORIZED,
-          LimitRule.CHECK,
-          Code.NOT_AUTHORIZED,
-          "approval:rule",
-          Code.NOT_AUTHORIZED,
-          HourlyCount.CHECK,
-          Code.NOT_AUTHORIZED,
-          "card",
-          Code.NOT_READY,
-          "agent:revoked",
-          Code.NOT_AUTHORIZED,
-          "agent:expired",
-          Code.NOT_AUTHORIZED);
+      Map.ofEntries(
+          Map.entry("request:expired", Code.EXPIRED),
+          Map.entry("request:not-yet", Code.EXPIRED),
+          Map.entry("request:digest-only", Code.NOT_AUTHORIZED),
+          Map.entry("content:kind", Code.NOT_AUTHORIZED),
+          Map.entry(LimitRule.CHECK, Code.NOT_AUTHORIZED),
+          Map.entry("approval:rule", Code.NOT_AUTHORIZED),
+          Map.entry(HourlyCount.CHECK, Code.NOT_AUTHORIZED),
+          Map.entry("card", Code.NOT_READY),
+          Map.entry("agent:revoked", Code.NOT_AUTHORIZED),
+          Map.entry("agent:expired", Code.NOT_AUTHORIZED),
+          Map.entry(Comparison.CHECK, Code.NOT_AUTHORIZED));
 
   /**
    * Checks that can pass later: the validity period begins, or this node catches up with the

@@ -18,6 +18,7 @@ import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.testing.TestKeySignatures;
+import io.countersign.protocol.testing.TestLimits;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
@@ -205,5 +206,12 @@ class MachineMandatesTest {
     assertThat(sign.seen()).contains(Seen.MATCHED);
     declines(MAKE.grant(1), true, "and so no grant");
     declines(MAKE.batch(TestKeySignatures.NAME + ".rpm"), true, "OpenPGP key, which no build");
+  }
+
+  @Test
+  void aMachineThatComparesNothingDeclinesForAKeyThatDemandsIt() {
+    TestLimits.limit(new TestPeople(RING), ring, "format=raw compare=always");
+    declines(MAKE.batch("a", "b"), true, "compared 'a' with their own copy");
+    declines(MAKE.grant(3), true, "takes no grant");
   }
 }

@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.policy.Comparison;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.util.List;
@@ -161,10 +162,12 @@ final class Submissions {
     try {
       if (isUse && body.slot().isEmpty()) {
         KeySignatures.requireGrantable(setup.ring(), signed.request(), body.content());
+        Comparison.of(setup.ring(), signed.request()).requireGrantable();
       }
       Admission.limits(signed, body.content(), setup.ring(), setup.clock().instant());
       approvals =
           Admission.approvals(body.approvals(), signed, setup.ring(), setup.clock().instant());
+      approvals.forEach(Comparison.of(setup.ring(), signed, body.content())::require);
     } catch (EvidenceException e) {
       return knownOrRefused(signed, e);
     }

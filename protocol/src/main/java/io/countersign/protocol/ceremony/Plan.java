@@ -275,7 +275,7 @@ public record Plan(
     check.adminKey(v, keys);
     check.guard(guard);
     check.manufacturers(manufacturers, issued);
-    check.access(keys);
+    check.access(v, keys);
     return check.problems();
   }
 

@@ -8,6 +8,8 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.guard.SatelliteOperators;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.internal.x509.Certificates;
@@ -279,7 +281,13 @@ final class PlanCheck {
     }
   }
 
-  void access(List<PlanKey> keys) {
+  void access(int v, List<PlanKey> keys) {
+    require(
+        !FileLimits.areIn(access.policy())
+            || ChosenVersion.ofPlan(v)
+                .filter(one -> Feature.KEY_FORMATS.in(one.records()))
+                .isPresent(),
+        "the limit format needs records of version 6: write version = 5 in the ring file");
     if (!access.equals(PlanAccess.NONE)) {
       require(isNewRing, "only the plan of a new ring can have an access policy");
       new PlanAccessCheck(access, agents, keys, problems::add).check(names(Role.REQUESTER));

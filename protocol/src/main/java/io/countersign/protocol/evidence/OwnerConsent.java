@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.nio.ByteBuffer;
@@ -103,13 +104,21 @@ public final class OwnerConsent {
             ? AffectedKeys.ignoringExpiry(before.configuration(), next)
             : next.keyRecords()) {
       Ring.KeySet key = before.keys.get(record.name());
-      if (key != null && before.settings(key.name()).ownerConsent()) {
-        List<String> reasons = new ArrayList<>(Widening.of(before, next, key.record()));
+      if (key == null) {
+        continue;
+      }
+      List<String> reasons = new ArrayList<>();
+      if (before.settings(key.name()).ownerConsent()) {
+        reasons.addAll(Widening.of(before, next, key.record()));
         reasons.addAll(builds);
         reasons.addAll(cards.getOrDefault(key.name(), List.of()));
-        if (!reasons.isEmpty()) {
-          needed.add(new OwnerConsent(before, key, next, changes.get(), reasons));
-        }
+      } else {
+        // Like its purposes, a key's formats are never the administrators' alone to widen.
+        reasons.addAll(
+            FileLimits.relaxed(before.policy.limits(key.name()), next.policy().limits(key.name())));
+      }
+      if (!reasons.isEmpty()) {
+        needed.add(new OwnerConsent(before, key, next, changes.get(), reasons));
       }
     }
     return needed;

@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.access.PolicyForm;
 import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import java.util.HashSet;
@@ -34,6 +35,9 @@ final class PolicyRules {
     require(
         Feature.REBUILDERS.in(ring.formatVersion) || !Rebuilders.areIn(ring.policy),
         "a rule with 'rebuilt' needs records of version 5: run 'countersign ring upgrade' first");
+    require(
+        Feature.KEY_FORMATS.in(ring.formatVersion) || !FileLimits.areIn(ring.policy),
+        FileLimits.NEEDS_UPGRADE);
     Map<String, List<String>> purposes =
         ring.policy.limits().stream()
             .map(AccessPolicy.Limits::name)

@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.policy.Comparison;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
 import io.countersign.protocol.offline.EvidenceReport.OnBehalf;
 import java.time.Instant;
@@ -23,7 +24,12 @@ import java.util.Set;
 /** Checks that the approvals of a request met a device's {@link Quorum} (I2). */
 final class ApprovalCheck {
   private static final Set<String> LAPSED =
-      Set.of("approval:revoked", "approval:expired", "delegation:revoked", "delegation:expired");
+      Set.of(
+          "approval:revoked",
+          "approval:expired",
+          "delegation:revoked",
+          "delegation:expired",
+          Comparison.CHECK);
 
   private final Ring ring;
   private final SignedRequest request;
@@ -44,8 +50,8 @@ final class ApprovalCheck {
   }
 
   /**
-   * Returns the approvers who count. Revoked and expired approvals are skipped, as a device does;
-   * any other defect means tampering.
+   * Returns the approvers who count. Revoked, expired and too weak approvals are skipped, as a
+   * device does; any other defect means tampering.
    *
    * @throws EvidenceException {@code quorum} if too few remain, or {@code approval:revoked} or
    *     {@code approval:expired} if that is the cause; {@code approval:twice} for a duplicate;
@@ -63,6 +69,7 @@ final class ApprovalCheck {
       try {
         SignedApproval one =
             SignedApproval.verified(text, mandate.orElse(request), ring, approving, judged(text));
+        quorum.comparison().require(one);
         String agent = one.approval().agent();
         if (names(valid).contains(agent)) {
           throw twice(agent, device);

@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.internal.key.SigningModes;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.member.MemberCertificate;
+import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceReport.Approver;
@@ -201,6 +202,8 @@ public final class EvidenceCheck {
   /** Returns the approvers of each device, in signing order. */
   private Map<String, List<Approver>> approvers(
       List<Ring.Party> signers, Optional<Mandate> mandate, Instant then) {
+    LimitRule.requireFormat(
+        ring, ring.key(request.request().key()).orElseThrow(), request.request(), null);
     ApprovalCheck approvals = new ApprovalCheck(ring, request, mandate.map(Mandate::parent), then);
     Map<String, List<Approver>> devices = new LinkedHashMap<>();
     for (int i = 0; i < signers.size(); i++) {

@@ -25,6 +25,7 @@ import io.countersign.protocol.offline.EvidenceReport.Approver;
 import io.countersign.protocol.testing.RecordRequests;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestEvidence;
+import io.countersign.protocol.testing.TestLimits;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
@@ -116,6 +117,35 @@ class PeopleEvidenceTest {
 
   private static Approver person(String name, String device) {
     return new Approver(name, AgentKind.PERSON, device);
+  }
+
+  @Test
+  void holdsApprovalsToTheKeysDemandForComparison() {
+    records.addAll(TestLimits.limit(people, ring, "format=raw compare=always"));
+    Function<Seen, EvidenceFile> stating =
+        seen ->
+            evidence(
+                device ->
+                    unchained(device).stream()
+                        .map(
+                            one ->
+                                TestLimits.stating(
+                                    seen,
+                                    one.jws().text(),
+                                    AgentKind.PERSON,
+                                    people.signer(one.approval().agent())))
+                        .toList());
+
+    assertThat(approvers(stating.apply(Seen.MATCHED))).hasSize(2);
+    assertThatThrownBy(() -> approvers(stating.apply(Seen.SHOWN)))
+        .hasMessageContaining("approval:seen");
+  }
+
+  @Test
+  void holdsTheRequestToTheKeysFormat() {
+    records.addAll(TestLimits.limit(people, ring, "format=dsse"));
+    assertThatThrownBy(() -> approvers(evidence(this::unchained)))
+        .hasMessageContaining("signs only as dsse");
   }
 
   @Test

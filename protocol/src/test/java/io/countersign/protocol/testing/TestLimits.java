@@ -1,8 +1,17 @@
 package io.countersign.protocol.testing;
 
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.AgentKind;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Seen;
+import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.limits.LimitText;
+import io.countersign.protocol.evidence.internal.quorum.ApprovalV2;
 import io.countersign.protocol.internal.policy.TimeStampAttributes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -58,6 +67,26 @@ public final class TestLimits {
     }
     return new AccessPolicy.Limits(
         TestRing.MAIN, LimitText.normalized(permitted), LimitText.normalized(excluded), bounds);
+  }
+
+  /** Gives the key main these limits, after an upgrade if needed, and returns the new records. */
+  public static List<String> limit(TestPeople people, Ring ring, String terms) {
+    List<String> records = new ArrayList<>();
+    if (!Feature.KEY_FORMATS.in(ring.formatVersion())) {
+      records.add(people.upgrade(ring, Feature.KEY_FORMATS.version()));
+    }
+    records.add(
+        people.take(ring, RingChange.of(ring).policy(policy -> policy.with(limits(terms)))));
+    return records;
+  }
+
+  /** Signs an approval again, with a statement of what was seen. */
+  public static SignedApproval stating(
+      Seen seen, String approval, AgentKind kind, Jws.Signer card) {
+    SignedApproval plain = SignedApproval.again(approval);
+    return ApprovalV2.of(plain.approval(), kind, "", Via.NONE)
+        .withSeen(seen)
+        .sign(plain.jws().keyId(), card);
   }
 
   /** A TBSCertificate, at first for a day from the given time. */

@@ -301,6 +301,7 @@ public final class ApprovalCollector {
               step.ring(),
               device.get(),
               step.wallClock());
+      QuorumView.of(step).comparison().require(approval);
       if (QuorumView.ahead(approval, step.wallClock()) > 0) {
         step.note(
             "the approval of " + message.agent() + " is dated ahead: set the clock of " + node);

@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
+import io.countersign.protocol.internal.policy.Comparison;
 import io.countersign.protocol.internal.unlock.AddressedAnswer;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
@@ -135,6 +136,7 @@ public final class Decisions {
       SignedApproval signed =
           SignedApproval.verified(text, stored.resolved().signed(), ring, device, wall);
       requireOwn("approval:agent", signed.approval().agent(), agent);
+      Comparison.of(ring, stored.resolved().signed(), stored.resolved().content()).require(signed);
       Optional<EvidenceException> objection = countsTwice(signed);
       if (objection.isPresent()) {
         twice.put(device.name(), objection.get());

@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
+import io.countersign.protocol.internal.policy.Comparison;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import java.time.Instant;
@@ -46,6 +47,7 @@ public final class QuorumView {
   private final IdentityHashMap<SignedApproval, Optional<Acting>> actings = new IdentityHashMap<>();
   private @Nullable List<String> devices;
   private @Nullable Planner planner;
+  private @Nullable Comparison comparison;
   private @Nullable SurvivalGate gate;
   private @Nullable UnlockView unlocking;
 
@@ -175,6 +177,16 @@ public final class QuorumView {
     return !devices().contains(device)
         || (stored.isUnlock() && unlocking().access(device).way() == ShareAccess.Way.OPEN)
         || (isQuorate(device) && unlocking().access(device).missing() == 0);
+  }
+
+  /** Returns the statement that an approval must make to count. */
+  Comparison comparison() {
+    Comparison known = comparison;
+    if (known == null) {
+      known = Comparison.of(ring, stored.resolved().signed(), stored.resolved().content());
+      comparison = known;
+    }
+    return known;
   }
 
   /** Returns the ring's rule for a device's approvals. */
@@ -481,6 +493,7 @@ public final class QuorumView {
         && approval.issued() > decided().withdrawn().getOrDefault(agent, 0L)
         && !isRefused(agent)
         && isAuthorized(signed)
+        && comparison().isMetBy(signed)
         && ring.party(approval.device())
             .filter(device -> device.serial().equals(approval.deviceSerial()))
             .isPresent()

@@ -6,6 +6,7 @@ import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
@@ -97,6 +98,10 @@ public final class RequestViews {
           .map(way -> "can approve: " + way.text())
           .distinct()
           .forEach(parts::add);
+    }
+    if (quorumView.comparison().needed() == Seen.MATCHED
+        && !quorumView.planner().approvalsComplete()) {
+      parts.add("only approvers who compare their own copy count");
     }
     parts.addAll(quorumView.unlocking().unlockHints());
     quorumView.whyHeld().ifPresent(parts::add);

@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -23,6 +24,7 @@ import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.internal.unlock.AddressedAnswer;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
+import io.countersign.protocol.testing.TestLimits;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestResharing;
@@ -620,5 +622,32 @@ class PeopleTest {
               new AgentProtocol.Declined(
                   bench.stored.resolved().id(), agent.name(), agent.device(), false, why)));
     }
+  }
+
+  @Test
+  void aKeyThatDemandsComparisonCountsNoOtherApproval() {
+    start(false, false);
+    approve("ada");
+    TestLimits.limit(people, ring, "format=raw compare=always");
+    bench.restart();
+    assertThat(bench.view().missing()).contains("people 0 of 2", "only approvers who compare");
+    assertThat(refusal("bo", approvals("bo", 600))).isEqualTo("approval:seen");
+
+    for (String name : List.of("ada", "bo")) {
+      for (String device : ALL.subList(0, 2)) {
+        take(
+            name,
+            Approval.TYPE,
+            TestLimits.stating(
+                    Seen.MATCHED,
+                    approval(name, device, 600),
+                    AgentKind.PERSON,
+                    people.signer(name))
+                .jws()
+                .text());
+      }
+    }
+    play();
+    assertThat(bench.view().state()).isEqualTo("signed");
   }
 }

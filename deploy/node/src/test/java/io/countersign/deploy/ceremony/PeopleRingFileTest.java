@@ -160,6 +160,7 @@ class PeopleRingFileTest {
           basalt, quorum = 2     | basalt, quorum = 4        | only 3 people approve for swa
           purpose = admin        | purpose = admin, veto = true | takes no veto
           veto = true            | limits { max-lifetime = 9d } | both limits and the purpose document
+          veto = true            | limits { format = cms }   | write version = 5
           purpose = document     | purpose = x509, limits { max-lifetime = 9 } | with its unit
           purpose = document     | purpose = x509, limits { permit = [ a.org ] } | not a name rule
           purpose = document     | purpose = x509, limits { permit = [] } | permit is empty

@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.limits.Bound;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -25,14 +26,27 @@ public final class LimitRule {
   private LimitRule() {}
 
   /**
-   * Requires that the content is within the key's limits. Of the request, only the purpose is read.
+   * Requires that the content is within the key's limits.
    *
    * @param now the caller's own clock
    * @throws EvidenceException {@code content:limit}, {@code content:time}
    */
   public static void require(
       Ring ring, Ring.KeySet key, SigningRequest request, @Nullable Octets content, Instant now) {
+    requireFormat(ring, key, request, content);
     check(ring, key, request.purpose(), content, Optional.of(now));
+  }
+
+  /**
+   * Applies only the limit format. Without the content, it checks the request's fields.
+   *
+   * @throws EvidenceException {@code content:limit}
+   */
+  public static void requireFormat(
+      Ring ring, Ring.KeySet key, SigningRequest request, @Nullable Octets content) {
+    FileLimits.of(ring.policy().limits(key.name()))
+        .ifPresent(
+            limits -> run(key, () -> FormatRule.require(ring, key, limits, request, content)));
   }
 
   /** As {@link #require}, without the checks that need the time of signing. */
@@ -69,6 +83,10 @@ public final class LimitRule {
           case DOCUMENT, CSR, CMS, JWS, LICENCE, ADMIN, BATCH, GRANT, UNLOCK, UNWRAP, UNKNOWN ->
               () -> {};
         };
+    run(key, check);
+  }
+
+  private static void run(Ring.KeySet key, Runnable check) {
     try {
       check.run();
     } catch (Breach e) {

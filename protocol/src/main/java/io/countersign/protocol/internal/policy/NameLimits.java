@@ -3,6 +3,7 @@ package io.countersign.protocol.internal.policy;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.internal.NameRule;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.internal.x509.IpAddresses;
 import io.countersign.protocol.internal.x509.PrincipalNames;
 import java.net.URI;
@@ -21,6 +22,9 @@ import org.bouncycastle.util.IPAddress;
 /** The names that a key may certify. A name that cannot be compared with the rules is refused. */
 public record NameLimits(List<NameRule> permitted, List<NameRule> excluded) {
   public static NameLimits of(AccessPolicy.Limits limits) {
+    if (FileLimits.areIn(limits)) {
+      return new NameLimits(List.of(), List.of());
+    }
     return new NameLimits(
         limits.permitted().stream().map(NameRule::parse).toList(),
         limits.excluded().stream().map(NameRule::parse).toList());

@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.quorum.Quorum;
 import io.countersign.protocol.evidence.internal.request.CardRequests;
 import io.countersign.protocol.evidence.internal.request.RequesterRights;
+import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
 import java.util.function.Consumer;
@@ -49,6 +50,7 @@ final class VoteEvidenceCheck {
           acting.requireAllowed(ring, quorum.request());
           quorum.requireEntitled(acting);
         });
+    requireLimits(evidence, asked, quorum);
     if (evidence.approvers().size() < quorum.need()) {
       throw outdated(
           "quorum:changed",
@@ -58,6 +60,15 @@ final class VoteEvidenceCheck {
     if (quorum.chained() && !evidence.chain()) {
       throw outdated(
           "quorum:changed", "key " + asked.key() + " now needs approvals that form a chain");
+    }
+  }
+
+  private void requireLimits(VoteEvidence evidence, SigningRequest asked, Quorum quorum) {
+    try {
+      ring.key(asked.key()).ifPresent(key -> LimitRule.requireFormat(ring, key, asked, null));
+      quorum.comparison().require(evidence.seen());
+    } catch (EvidenceException e) {
+      throw outdated(e.check(), RefusalException.of(e).detail());
     }
   }
 

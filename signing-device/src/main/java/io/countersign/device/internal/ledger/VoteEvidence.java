@@ -1,5 +1,6 @@
 package io.countersign.device.internal.ledger;
 
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -7,6 +8,7 @@ import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.internal.policy.Comparison;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Optional;
@@ -19,6 +21,7 @@ import java.util.OptionalInt;
  * @param requesterSerial serial of the key that signed the request
  * @param approvers the approvers who formed the quorum
  * @param chain true if each approval follows the one before it
+ * @param seen the weakest statement among the approvals
  * @param until earliest expiry of the approvals, or that of the request if it takes none, in epoch
  *     seconds
  * @param mandate the batch or grant that they approved, if not the request itself
@@ -28,6 +31,7 @@ public record VoteEvidence(
     String requesterSerial,
     List<Approver> approvers,
     boolean chain,
+    Seen seen,
     long until,
     Optional<Parent> mandate,
     Optional<SignedRequest> job) {
@@ -72,6 +76,7 @@ public record VoteEvidence(
         request.jws().keyId().intern(),
         approvals.stream().map(VoteEvidence::approver).toList(),
         chain,
+        approvals.stream().map(Comparison::stated).reduce(Seen.MATCHED, Seen::weaker),
         approvals.stream()
             .mapToLong(one -> one.approval().expires())
             .min()

@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Remarks;
+import io.countersign.protocol.internal.policy.Comparison;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.time.Duration;
@@ -80,8 +81,14 @@ public final class PreparedApproval {
     return Optional.ofNullable(enclosed);
   }
 
-  /** Fails if the request names a service policy that the sheet cannot show. */
+  /** Fails if the key would not count the approval, or the sheet cannot show a service policy. */
   public void requireShown() {
+    try {
+      Comparison.of(person.ring(), confirmed.asked().signed(), enclosed())
+          .require(confirmed.stated());
+    } catch (EvidenceException e) {
+      throw Approver.unsigned(e);
+    }
     if (confirmed.review().orElseThrow().kind().equals(PolicyReview.UNSEEN)) {
       throw new AdminException(
           Reason.REFUSED,

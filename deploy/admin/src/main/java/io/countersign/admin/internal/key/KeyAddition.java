@@ -4,12 +4,14 @@ import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.ImportedCertificates;
 import io.countersign.admin.internal.change.KeyDealing;
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.policy.LimitChange;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.protocol.ceremony.Outcome;
+import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.key.KeyType;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -24,10 +27,16 @@ import java.util.function.Consumer;
  * The addition of keys to a running ring.
  *
  * @param unlock how devices open the new shares; empty for the default
+ * @param limits the limits that each key has from its first record on
  */
-public record KeyAddition(Optional<String> unlock) {
+public record KeyAddition(Optional<String> unlock, LimitChange limits) {
   private static final Duration OPENING = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofMillis(200);
+
+  /** Adds keys without limits. */
+  public KeyAddition(Optional<String> unlock) {
+    this(unlock, new LimitChange(List.of(), List.of(), Map.of(), List.of()));
+  }
 
   /**
    * Deals the keys, unless an earlier call did, and has a record list them.
@@ -39,7 +48,16 @@ public record KeyAddition(Optional<String> unlock) {
     Optional<List<String>> added = dealing.added();
     return dealing.endWith(
         added.isPresent()
-            ? apply(updater, RingChange::of, added.get())
+            ? apply(
+                updater,
+                ring ->
+                    limited(
+                        RingChange.of(ring),
+                        ring,
+                        added.get().stream()
+                            .map(name -> ring.key(name).orElseThrow().record())
+                            .toList()),
+                added.get())
             : add(dealing.deal(dealt), updater));
   }
 
@@ -99,6 +117,16 @@ public record KeyAddition(Optional<String> unlock) {
     RingChange change = RingChange.of(session.ring());
     for (String key : KeyDealing.addTo(change, made, session)) {
       unlock.ifPresent(mode -> change.custody(custody -> custody.withUnlock(key, mode)));
+    }
+    return limited(
+        change, session.ring(), made.further().stream().map(Outcome.FurtherKey::record).toList());
+  }
+
+  private RingChange limited(RingChange change, Ring ring, List<KeyRecord> keys) {
+    if (!limits.isEmpty()) {
+      for (KeyRecord key : keys) {
+        change.policy(policy -> policy.with(limits.changed(ring, key.name(), key.purposes())));
+      }
     }
     return change;
   }

@@ -5,9 +5,12 @@ import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.software.RunningBuilds;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.limits.Bound;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.limits.LimitTerms;
 import io.countersign.protocol.evidence.internal.limits.LimitText;
 import java.io.IOException;
@@ -89,22 +92,28 @@ public record LimitChange(
 
   private AccessPolicy.Limits changed(Ring ring, String name) {
     Ring.KeySet key = Names.key(ring, name);
-    AccessPolicy.Limits old = ring.policy().limits(key.name());
+    return changed(ring, key.name(), key.record().purposes());
+  }
+
+  /** Returns the limits that a key gets, which need not exist yet. Refuses unfit ones. */
+  public AccessPolicy.Limits changed(Ring ring, String key, Purposes purposes) {
+    AccessPolicy.Limits old = ring.policy().limits(key);
     Map<String, Integer> numbers = new HashMap<>(old.bounds());
     cleared.forEach(numbers::remove);
     numbers.putAll(bounds);
     AccessPolicy.Limits next =
         new AccessPolicy.Limits(
-            key.name(),
+            key,
             rules(LimitTerms.PERMIT, old.permitted(), permitted),
             rules(LimitTerms.EXCLUDE, old.excluded(), excluded),
             numbers);
     Optional<String> problem =
-        next.isEmpty()
-            ? Optional.empty()
-            : LimitTerms.problem(next, key.record().purposes().names());
+        next.isEmpty() ? Optional.empty() : LimitTerms.problem(next, purposes.names());
     if (problem.isPresent()) {
       throw Names.refused(problem.get());
+    }
+    if (FileLimits.areIn(next) && !Feature.KEY_FORMATS.in(ring.formatVersion())) {
+      throw Names.refused(FileLimits.NEEDS_UPGRADE);
     }
     return next;
   }

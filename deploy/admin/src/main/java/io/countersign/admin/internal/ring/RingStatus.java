@@ -80,7 +80,8 @@ public record RingStatus(
         facts.copies().stream().map(copy -> StandbyReport.judge(folder, copy)).toList(),
         running,
         UnfinishedChange.addTo(Assessment.of(facts), folder, session.api())
-            .with(LocalFindings.of(folder)));
+            .with(LocalFindings.of(folder))
+            .with(MixedFormats.find(session.ring(), session.api())));
   }
 
   public ObjectNode json() {

@@ -23,6 +23,10 @@ public final class EvidenceLimits {
    */
   public static EvidenceReport require(Ring ring, EvidenceReport found, Optional<Octets> content) {
     SigningRequest request = found.findings().request();
+    if (request.form().equals(SigningRequest.FORM_CONTENT)) {
+      LimitRule.requireFormat(
+          ring, ring.key(request.key()).orElseThrow(), request, content.orElse(null));
+    }
     if (RequestKind.of(request) != RequestKind.DOCUMENT && content.isPresent()) {
       LimitRule.requireTimeless(
           ring, ring.key(request.key()).orElseThrow(), request.purpose(), content.get());

@@ -23,9 +23,11 @@ public enum Bound {
   MAX_OCSP_VALIDITY("max-ocsp-validity", 1, Integer.MAX_VALUE),
   TIME_TOLERANCE("time-tolerance", 1, 3600),
   /** Machines approve only what they have validated. The value is the number of a profile. */
-  ACME("acme", 1, 2);
-
-  private static final List<String> PROFILES = List.of("server", "server-client");
+  ACME("acme", 1, 2),
+  /** The value is the number of a {@link FormatGroup}. */
+  FORMAT("format", 1, FormatGroup.values().length),
+  /** The value is the number of a {@link FileLimits.Compare}. */
+  COMPARE("compare", 1, FileLimits.Compare.values().length);
 
   /** The value of {@link #MAX_PATH_LENGTH} that forbids CA certificates. */
   public static final int NO_CA = -1;
@@ -66,8 +68,8 @@ public enum Bound {
    */
   public int parse(String typed) {
     String text = typed.strip();
-    if (this == ACME) {
-      return require(PROFILES.indexOf(text.toLowerCase(Locale.ROOT)) + 1L);
+    if (!words().isEmpty()) {
+      return require(words().indexOf(text.toLowerCase(Locale.ROOT)) + 1L);
     }
     if (this == MAX_PATH_LENGTH && text.equalsIgnoreCase(NO_CA_TEXT)) {
       return NO_CA;
@@ -97,9 +99,20 @@ public enum Bound {
     return (int) value;
   }
 
+  /** Returns the names of the values from 1 on, if people type names. */
+  private List<String> words() {
+    return switch (this) {
+      case ACME -> List.of("server", "server-client");
+      case FORMAT -> Arrays.stream(FormatGroup.values()).map(FormatGroup::label).toList();
+      case COMPARE ->
+          Arrays.stream(FileLimits.Compare.values()).map(FileLimits.Compare::label).toList();
+      default -> List.of();
+    };
+  }
+
   private String range() {
-    if (this == ACME) {
-      return String.join(" or ", PROFILES);
+    if (!words().isEmpty()) {
+      return String.join(" or ", words());
     }
     if (this == MAX_PATH_LENGTH) {
       return NO_CA_TEXT + ", or 0 to " + most;
@@ -109,8 +122,8 @@ public enum Bound {
 
   /** Returns a value as {@link #parse} reads it. */
   public String text(int value) {
-    if (this == ACME) {
-      return PROFILES.get(value == least ? 0 : 1);
+    if (!words().isEmpty()) {
+      return value < least || value > most ? String.valueOf(value) : words().get(value - least);
     }
     if (isDuration()) {
       return Durations.text(Duration.ofSeconds(value));
@@ -119,7 +132,7 @@ public enum Bound {
   }
 
   private boolean isDuration() {
-    return this != ACME && this != MAX_PATH_LENGTH && this != MIN_KEY_BITS;
+    return words().isEmpty() && this != MAX_PATH_LENGTH && this != MIN_KEY_BITS;
   }
 
   /** Returns true if the later limits allow something that this bound forbade in the earlier. */

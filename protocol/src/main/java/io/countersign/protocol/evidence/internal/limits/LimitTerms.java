@@ -47,7 +47,12 @@ public final class LimitTerms {
   public static Optional<String> problem(AccessPolicy.Limits limits, List<String> purposes) {
     String key = limits.name();
     try {
-      requireForm(limits);
+      requireSizes(limits);
+      if (FileLimits.areIn(limits)) {
+        FileLimits.requireForm(limits, purposes);
+        return Optional.empty();
+      }
+      requireNames(limits);
       AcmeLimits.requireForm(limits, purposes);
     } catch (IllegalArgumentException e) {
       return Optional.of("the limits of key " + key + ": " + e.getMessage());
@@ -72,10 +77,23 @@ public final class LimitTerms {
     return Optional.empty();
   }
 
-  private static void requireForm(AccessPolicy.Limits limits) {
+  private static void requireSizes(AccessPolicy.Limits limits) {
     require(!limits.isEmpty(), "there are none, so the entry must be left out");
+    require(
+        Math.max(limits.permitted().size(), limits.excluded().size()) <= MAX_RULES,
+        "a list has more than " + MAX_RULES + " name rules");
+    limits
+        .bounds()
+        .forEach(
+            (label, value) -> {
+              Optional<Bound> bound = Bound.labelled(label);
+              require(bound.isPresent(), "'" + Name.printable(label) + "' is not a limit");
+              bound.orElseThrow().require(value);
+            });
+  }
+
+  private static void requireNames(AccessPolicy.Limits limits) {
     for (List<String> rules : List.of(limits.permitted(), limits.excluded())) {
-      require(rules.size() <= MAX_RULES, "a list has more than " + MAX_RULES + " name rules");
       for (String rule : rules) {
         require(rule.length() <= MAX_RULE, "a name rule has more than " + MAX_RULE + " characters");
         require(
@@ -90,17 +108,9 @@ public final class LimitTerms {
     require(
         limits.permitted().stream().noneMatch(rule -> rule.startsWith(NameRule.SSH_OPTION)),
         "an ssh-option: rule can only exclude");
-    limits
-        .bounds()
-        .forEach(
-            (label, value) -> {
-              Optional<Bound> bound = Bound.labelled(label);
-              require(bound.isPresent(), "'" + Name.printable(label) + "' is not a limit");
-              bound.orElseThrow().require(value);
-            });
   }
 
-  private static void require(boolean holds, String detail) {
+  static void require(boolean holds, String detail) {
     if (!holds) {
       throw new IllegalArgumentException(detail);
     }
@@ -108,6 +118,9 @@ public final class LimitTerms {
 
   /** Returns one clause for each limit that allows more than before. Unclear cases count. */
   public static List<String> relaxed(AccessPolicy.Limits was, AccessPolicy.Limits is) {
+    if (FileLimits.areIn(was)) {
+      return FileLimits.relaxed(was, is);
+    }
     List<String> reasons = new ArrayList<>();
     if (!was.isEmpty() && is.isEmpty()) {
       return List.of("its limits are removed");

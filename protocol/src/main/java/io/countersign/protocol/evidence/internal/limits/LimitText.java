@@ -18,7 +18,10 @@ public final class LimitText {
    * @throws IllegalArgumentException if one is malformed
    */
   public static List<String> normalized(List<String> typed) {
-    return typed.stream().map(rule -> NameRule.parse(rule).text()).distinct().toList();
+    return typed.stream()
+        .map(rule -> FileLimits.rule(rule).orElseGet(() -> NameRule.parse(rule).text()))
+        .distinct()
+        .toList();
   }
 
   /** Returns the limits that are set, as text by label. */

@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.evidence.internal.request.RequesterRights;
+import io.countersign.protocol.internal.policy.Comparison;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -84,6 +85,11 @@ public record Quorum(
         whole.chained,
         whole.local,
         Optional.of(use));
+  }
+
+  /** Returns the statement that approvals must make about the bytes to be signed. */
+  public Comparison comparison() {
+    return Comparison.of(ring, use.orElse(request));
   }
 
   /** Returns the agents who may approve, including those whose card is revoked or expired. */
@@ -288,6 +294,7 @@ public record Quorum(
         if (use.isPresent()) {
           requireEntitled(ring.agent(approval.approval().agent(), approvingDevice).orElseThrow());
         }
+        comparison().require(approval);
         approval.acting().ifPresent(unrevoked);
         verified.add(approval);
       } catch (EvidenceException e) {

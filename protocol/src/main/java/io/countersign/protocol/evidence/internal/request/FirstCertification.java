@@ -73,7 +73,7 @@ public final class FirstCertification {
         // The key signs only a hash, so the name holds the user ID, with '?' for each slash.
         String userId =
             request.name().substring(request.name().indexOf(':') + 1).replaceFirst("^ ", "");
-        String material = "16" + BEFORE_POINT + Octets.of(Ed25519Keys.raw(key)).hex();
+        String material = material(key);
         yield Stream.of(userId, userId.replace('?', '/'))
             .filter(FirstCertification::isUserId)
             .map(text -> packets(material, (int) added.getEpochSecond(), algorithms, text))
@@ -84,7 +84,7 @@ public final class FirstCertification {
   }
 
   private static Optional<Octets> ofRsa(RSAPublicKey key, String algorithms, Octets content) {
-    String material = "01" + integer(key.getModulus()) + integer(key.getPublicExponent());
+    String material = material(key);
     int fixed = packets(material, 0, algorithms, "").length();
     if (content.length() <= fixed) {
       return Optional.empty();
@@ -106,7 +106,7 @@ public final class FirstCertification {
    * @param material the key's algorithm and numbers, in hex
    */
   private static Octets packets(String material, int created, String algorithms, String userId) {
-    String key = "99%04x04%08x%s".formatted(5 + material.length() / 2, created, material);
+    String key = hashed(material, created);
     Octets text = Octets.of(userId.getBytes(StandardCharsets.UTF_8));
     return Octets.ofHex(
         String.join(
@@ -119,6 +119,25 @@ public final class FirstCertification {
             "021b03", // the uses certify and sign,
             "04150a0908", // and the preferred hash functions.
             "04ff0000002b"));
+  }
+
+  /** Returns the version 4 fingerprint of a key with this date. */
+  public static Octets fingerprint(PublicKey key, Instant created) {
+    return hash("SHA-1", Octets.ofHex(hashed(material(key), (int) created.getEpochSecond())));
+  }
+
+  private static String hashed(String material, int created) {
+    return "99%04x04%08x%s".formatted(5 + material.length() / 2, created, material);
+  }
+
+  private static String material(PublicKey key) {
+    return switch (KeyType.of(key)) {
+      case RSA ->
+          "01"
+              + integer(((RSAPublicKey) key).getModulus())
+              + integer(((RSAPublicKey) key).getPublicExponent());
+      case ED25519 -> "16" + BEFORE_POINT + Octets.of(Ed25519Keys.raw(key)).hex();
+    };
   }
 
   private static String integer(BigInteger value) {

@@ -5,6 +5,7 @@ import io.countersign.admin.internal.change.KeyDealing;
 import io.countersign.admin.internal.change.NewKey;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.key.KeyAddition;
+import io.countersign.admin.internal.policy.LimitChange;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.ceremony.FurtherKeys;
 import io.countersign.deploy.ceremony.PlanFile;
@@ -15,6 +16,7 @@ import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.ListenOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.UnlockOption;
+import io.countersign.deploy.cli.internal.policy.FileLimitOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.protocol.ceremony.Plan;
@@ -26,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -55,7 +58,7 @@ final class AddKeyCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "A description of the keys, or the transcript of a finished ceremony. The key's name with --type, --purpose or --import, or on a machine without nodes.")
+          "A description of the keys, or the transcript of a finished ceremony. The key's name with --type, --purpose, --format or --import, or on a machine without nodes.")
   private Path file = Path.of("");
 
   @Option(
@@ -93,6 +96,13 @@ final class AddKeyCommand implements Callable<Integer> {
       description = "File whose first line is the imported key's passphrase.")
   private Optional<Path> passphrase = Optional.empty();
 
+  @Option(
+      names = "--permit",
+      paramLabel = "RULE",
+      description = "A rule as for 'key limits', such as namespace:git. Repeat it for several.")
+  private List<String> permit = new ArrayList<>();
+
+  @Mixin private FileLimitOptions files = new FileLimitOptions();
   @Mixin private UnlockOption unlock = new UnlockOption();
   @Mixin private ListenOption listen = new ListenOption();
 
@@ -102,7 +112,10 @@ final class AddKeyCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, "--import-passphrase-file is for --import, name both");
     }
-    if (purpose.isPresent() || type.isPresent() || imported.isPresent()) {
+    if (purpose.isPresent()
+        || type.isPresent()
+        || imported.isPresent()
+        || (!limits().isEmpty() && !Files.isRegularFile(file) && Name.isValid(file.toString()))) {
       return options.report(addOne());
     }
     if (Files.notExists(file) && Name.isValid(file.toString())) {
@@ -120,6 +133,10 @@ final class AddKeyCommand implements Callable<Integer> {
       Session session = updater.session();
       FurtherKeys further = new FurtherKeys(options.home(), session.ring(), Console::say, clock);
       if (output.isPresent()) {
+        if (!limits().isEmpty()) {
+          throw new CommandFailure(
+              ExitCode.LOCAL, "a plan holds no limits: give them with the transcript");
+        }
         Plan plan = KeyDealing.checked(further.plan(file), updater);
         PlanOutput.write(plan, output.get(), file, RingSites.names(session.ring()));
         unlock
@@ -134,10 +151,11 @@ final class AddKeyCommand implements Callable<Integer> {
       }
       if (PlanFile.isOfOneCeremony(file)) {
         return options.report(
-            new KeyAddition(unlock.mode()).add(KeyDealing.ofTranscript(file, updater), updater));
+            new KeyAddition(unlock.mode(), limits())
+                .add(KeyDealing.ofTranscript(file, updater), updater));
       }
       return options.report(
-          new KeyAddition(unlock.mode())
+          new KeyAddition(unlock.mode(), limits())
               .add(
                   KeyDealing.of(updater, options.home(), file, listen.address(), Console::say),
                   updater,
@@ -155,21 +173,31 @@ final class AddKeyCommand implements Callable<Integer> {
               + " docs/administer/administration.md");
     }
     try (RingUpdater updater = admin.open(options)) {
+      // Unfit limits are refused before any share is dealt.
+      var unused = limits().changed(updater.ring(), file.toString(), purposes);
       NewKey key = new NewKey(file.toString(), wanted, purposes, List.of());
       KeyDealing dealing =
           imported.isPresent()
               ? KeyDealing.ofImport(
                   updater, options.home(), key, imported.get(), passphrase, listen.address())
               : KeyDealing.of(updater, options.home(), List.of(key), listen.address());
-      return new KeyAddition(unlock.mode()).add(dealing, updater, this::dealt);
+      return new KeyAddition(unlock.mode(), limits()).add(dealing, updater, this::dealt);
     }
   }
 
+  private LimitChange limits() {
+    return LimitChange.of(permit, List.of(), files.typed(), List.of());
+  }
+
   private void dealt(Path transcript) {
+    List<String> words =
+        new ArrayList<>(List.of("countersign", "key", "add", transcript.toString()));
+    files.typed().forEach((bound, value) -> words.addAll(List.of("--" + bound.label(), value)));
+    permit.forEach(rule -> words.addAll(List.of("--permit", rule)));
     Console.say(
         "the devices have their shares. If this command stops before the keys are added, resume"
             + " with "
-            + Shell.line("countersign", "key", "add", transcript.toString())
+            + Shell.line(words.toArray(String[]::new))
             + unlock.mode().map(mode -> " --unlock " + mode).orElse(""));
   }
 }

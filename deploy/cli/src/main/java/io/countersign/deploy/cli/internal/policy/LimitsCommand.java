@@ -38,6 +38,7 @@ import picocli.CommandLine.Parameters;
 public final class LimitsCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private ChangeOptions change = new ChangeOptions();
+  @Mixin private FileLimitOptions files = new FileLimitOptions();
 
   @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
   private String key = "";
@@ -48,7 +49,8 @@ public final class LimitsCommand implements Callable<Integer> {
       description =
           "The only names that certificates may have: dns:DOMAIN, email:DOMAIN, email:ADDRESS,"
               + " upn:DOMAIN, upn:NAME, uri:DOMAIN, ip:RANGE, subject:ATTRIBUTES or ssh-user:NAME. Repeat it; it"
-              + " replaces the list. With url:URL, certificates name that address of 'serve ca'.")
+              + " replaces the list. With url:URL, certificates name that address of 'serve ca'."
+              + " With --format: namespace:NAME for sshsig, or fingerprint:HEX for an imported OpenPGP key.")
   private List<String> permit = new ArrayList<>();
 
   @Option(
@@ -134,6 +136,7 @@ public final class LimitsCommand implements Callable<Integer> {
       throw Names.mistake("give either --no-ca or --max-path-length");
     }
     Map<Bound, String> typed = new EnumMap<>(Bound.class);
+    typed.putAll(files.typed());
     Map.of(
             Bound.MAX_LIFETIME,
             lifetime,

@@ -1,0 +1,124 @@
+package io.countersign.protocol.internal.policy;
+
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seen;
+import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
+import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.Wire;
+import java.util.Comparator;
+import java.util.Optional;
+
+/**
+ * The statement that an approval must make to count for a request, by its key's {@link FileLimits}.
+ * It follows from the request's fields, to which {@link FormatRule} holds the bytes.
+ *
+ * @param document the name of the request, or of the entry that needs the most
+ */
+public record Comparison(String key, String document, Seen needed) {
+  public static final String CHECK = "approval:seen";
+
+  /** Returns the demand for a request that is itself signed. */
+  public static Comparison of(Ring ring, SigningRequest request) {
+    return of(ring, request, request.form().equals(SigningRequest.FORM_CONTENT));
+  }
+
+  /** Returns the demand for a request that is approved; for a batch, the strongest of an entry. */
+  public static Comparison of(Ring ring, SignedRequest signed, Optional<Octets> content) {
+    SigningRequest request = signed.request();
+    if (RequestKind.of(request) != RequestKind.BATCH
+        || content.isEmpty()
+        || limits(ring, request).isEmpty()) {
+      return of(ring, request);
+    }
+    // A small document is enclosed when it is signed. Devices judge each use as it comes.
+    return Mandate.of(signed, content.get()).entries().stream()
+        .map(entry -> of(ring, entry, entry.size() >= 0 && entry.size() <= Wire.MAX_CONTENT))
+        .max(Comparator.comparing(Comparison::needed))
+        .orElseThrow();
+  }
+
+  private static Comparison of(Ring ring, SigningRequest request, boolean enclosed) {
+    return new Comparison(
+        request.key(),
+        request.name(),
+        limits(ring, request)
+            .map(limits -> demand(limits, request, enclosed))
+            .orElse(Seen.NOTHING));
+  }
+
+  private static Optional<FileLimits> limits(Ring ring, SigningRequest request) {
+    return FileLimits.of(ring.policy().limits(request.key()));
+  }
+
+  private static Seen demand(FileLimits limits, SigningRequest request, boolean enclosed) {
+    if (OwnStatements.isClaimed(request)) {
+      return limits.compare() == FileLimits.Compare.ALWAYS ? Seen.SHOWN : Seen.NOTHING;
+    }
+    return RequestKind.of(request).signsFiles()
+            && isDemanded(limits, KeyType.of(request.algorithm()), enclosed)
+        ? Seen.MATCHED
+        : Seen.NOTHING;
+  }
+
+  /** Returns true if a file must be compared. Some formats enclose nothing but a hash. */
+  static boolean isDemanded(FileLimits limits, KeyType type, boolean enclosed) {
+    return switch (limits.compare()) {
+      case ALWAYS -> true;
+      case DIGESTS ->
+          !enclosed
+              || limits.group() == FormatGroup.MINISIGN
+              || (limits.group() == FormatGroup.OPENPGP && !type.signsDigest());
+      case OPTIONAL -> false;
+    };
+  }
+
+  /** Returns true if the approval counts. */
+  public boolean isMetBy(SignedApproval approval) {
+    return needed == Seen.NOTHING || stated(approval).compareTo(needed) >= 0;
+  }
+
+  /** Returns an approval's statement about signed bytes. Those of a grant did not exist yet. */
+  public static Seen stated(SignedApproval approval) {
+    return RequestKind.of(approval.approval().purpose()) == RequestKind.GRANT
+        ? Seen.NOTHING
+        : approval.seen().orElse(Seen.NOTHING);
+  }
+
+  /** Throws {@code approval:seen} unless the approval counts. */
+  public void require(SignedApproval approval) {
+    if (needed != Seen.NOTHING) {
+      require(stated(approval));
+    }
+  }
+
+  /** Throws {@code approval:seen} unless an approval with this statement would count. */
+  public void require(Seen seen) {
+    if (seen.compareTo(needed) < 0) {
+      throw new EvidenceException(
+          CHECK,
+          (needed == Seen.MATCHED
+                  ? "key %s counts only approvers who compared '%s' with their own copy: a person gives --document, and a machine needs a rule with 'rebuilt'"
+                  : "key %s counts only approvers who were shown all of '%s': have people approve it")
+              .formatted(key, NamedFile.plain(document)));
+    }
+  }
+
+  /** Throws {@code content:limit} if a grant's approvals would not count. */
+  public void requireGrantable() {
+    if (needed != Seen.NOTHING) {
+      throw new EvidenceException(
+          LimitRule.CHECK,
+          "the approvers of key %s must check '%s' themselves: ask without the grant"
+              .formatted(key, NamedFile.plain(document)));
+    }
+  }
+}
