@@ -2,10 +2,11 @@
 import { hex, sha256, utf8 } from './bytes.js';
 import { verifyVia } from './delegation.js';
 import { CheckFailed, allow, check } from './errors.js';
-import { readVersioned } from './json.js';
+import { present, readVersioned } from './json.js';
 import { parseJws, signJws, verifyJws } from './jws.js';
 import { hasControls, requireRemark } from './request.js';
 import { CLOCK_SKEW, cardEnd, entitlements, serves } from './rights.js';
+import { requireSeen, statesSeen } from './seen.js';
 
 /** @import {Card} from './jws.js' */
 /** @import {Signed} from './request.js' */
@@ -32,8 +33,10 @@ const subject = (ring, { id, request: { digest, key, purpose } }, device) =>
  */
 async function verifyApproval(ring, signed, device, text, now) {
   const jws = parseJws(text, 'approval', 24 << 10);
-  const approval = readVersioned('approval', jws.payload, { 1: V1, 2: V2, 3: { ...V2, comment: String } });
+  const latest = { ...V2, ...present('approval', jws.payload, { comment: String }), seen: String };
+  const approval = readVersioned('approval', jws.payload, { 1: V1, 2: V2, 3: { ...V2, comment: String }, 4: latest });
   requireRemark('approval', approval.comment);
+  requireSeen('approval', ring, approval.seen);
   const { agent, issued, expires, after = '', via = IN_PERSON, kind = ring.kind(agent) } = approval;
   const fits = Object.entries(subject(ring, signed, device)).every(([field, value]) => approval[field] === value);
   check(fits, 'approval:request', 'it is for another request or device');
@@ -117,12 +120,13 @@ export async function steps(ring, signed, entitled, chains, people, now) {
 
 /**
  * @param {Ring} ring @param {Card} card @param {Signed} signed @param {Step} step
- * @param {{now: number, validFor?: number, via?: Via, comment?: string}} terms
+ * @param {{now: number, validFor?: number, via?: Via, comment?: string, seen: import('./seen.js').Seen}} terms
  */
-export function signApproval(ring, card, signed, { at, after }, { now, validFor = Infinity, via = IN_PERSON, comment }) {
+export function signApproval(ring, card, signed, { at, after }, { now, validFor = Infinity, via = IN_PERSON, comment, seen }) {
   const expires = Math.min(signed.request.notAfter, cardEnd(at, signed.request), now + Math.floor(validFor));
   const stated = { ...subject(ring, signed, at.device), agent: at.name, issued: now, expires };
-  return signJws(card, 'approval', { v: comment ? 3 : 2, ...stated, kind: ring.kind(at.name), after, via, comment });
+  const approval = { v: comment ? 3 : 2, ...stated, kind: ring.kind(at.name), after, via, comment };
+  return signJws(card, 'approval', statesSeen(ring) ? { ...approval, v: 4, seen } : approval);
 }
 
 /** @param {string} act `refuse` or `withdraw` @param {string} reason */

@@ -6,6 +6,7 @@ import { person, requireAuthority, requireForm, roleOf, verifyCertificate } from
 import { CallFailed, CheckFailed, NotAllowed, allow, check } from './errors.js';
 import { Inbox } from './inbox.js';
 import { signJws } from './jws.js';
+import { statesSeen } from './seen.js';
 
 /** @import {Certificate} from './delegation.js' */
 
@@ -120,15 +121,15 @@ async function authority(me, principal, request) {
  * Sends the person's statement to the node that holds the principal's key. A node that is down may be that one.
  * @param {Person} me @param {string} principal @param {string} certificate its id; empty for a role
  * @param {string} act @param {import('./inbox.js').Fetched} opened
- * @param {{validFor?: number, reason?: string, comment?: string, offers?: Record<string, string>}} options
+ * @param {{validFor?: number, reason?: string, comment?: string, seen?: import('./seen.js').Seen, offers?: Record<string, string>}} options
  */
 async function atDesk(me, principal, certificate, act, opened, options) {
   const { ring, card } = me;
   const { id, text, request: { digest, key, notAfter }, chains, content } = opened;
-  const { validFor = notAfter - now(), reason = '', offers = {}, comment } = options;
+  const { validFor = notAfter - now(), reason = '', offers = {}, comment, seen } = options;
   const said = { v: comment ? 2 : 1, agent: card.name, act, principal, certificate, request: id, digest, key, issued: now(), comment };
   const call = {
-    statement: await signJws(card, 'delegate-statement', said),
+    statement: await signJws(card, 'delegate-statement', seen && statesSeen(ring) ? { ...said, v: 3, seen } : said),
     matter: { request: text, content: act === 'approve' && content ? base64(content) : '', chains, offers, validFor, reason },
   };
   /** @type {Error | undefined} */

@@ -1,11 +1,12 @@
 // The checks of delegation certificates and of decisions in another's name, as Via and Acting make them in Java.
 import { equal, hex, isHex, sha256 } from './bytes.js';
 import { allow, check } from './errors.js';
-import { readVersioned, writeJson } from './json.js';
+import { present, readVersioned, writeJson } from './json.js';
 import { parseJws, verifyJws } from './jws.js';
 import { requireRemark } from './request.js';
 import { CLOCK_SKEW, cardEnd } from './rights.js';
 import { ADMIN_KEY } from './ring.js';
+import { requireSeen } from './seen.js';
 
 /** @import {Request, Signed} from './request.js' */
 /** @import {Ring} from './ring.js' */
@@ -126,8 +127,10 @@ export async function verifyVia(ring, { certificate, statements }, principal, ac
   const comments = [];
   for (const text of statements) {
     const jws = parseJws(text, 'delegate-statement', 3072);
-    const said = readVersioned('delegation', jws.payload, { 1: STATEMENT, 2: { ...STATEMENT, comment: String } });
+    const latest = { ...STATEMENT, ...present('delegation', jws.payload, { comment: String }), seen: String };
+    const said = readVersioned('delegation', jws.payload, { 1: STATEMENT, 2: { ...STATEMENT, comment: String }, 3: latest });
     requireRemark('delegation', said.comment);
+    requireSeen('delegation', ring, said.seen);
     await verifyJws(jws, person(ring, said.agent, jws.kid).key, 'delegation:signature');
     check(said.act === act && said.principal === principal && said.certificate === (terms?.id ?? '') &&
       said.request === id && said.digest === request.digest && said.key === request.key && said.issued <= now + CLOCK_SKEW,

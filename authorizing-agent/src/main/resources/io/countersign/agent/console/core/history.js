@@ -6,7 +6,7 @@ import { plainName } from './subject.js';
 /** @import {Session} from './session.js' */
 
 /**
- * @typedef {{name: string, by: string[], text: string}} Decision
+ * @typedef {{name: string, by: string[], text: string, seen?: import('./seen.js').Seen}} Decision
  * @typedef {{id: string, state: string, accepted: number, ended: number, key: string, purpose: string, algorithm: string,
  *   requester: string, name: string, size: number, digest: string, note: string, job: Record<string, string>, under: string,
  *   approvals: Decision[], refusals: Decision[], reason: string, title?: string, file?: import('./subject.js').Subject}} Entry unverified

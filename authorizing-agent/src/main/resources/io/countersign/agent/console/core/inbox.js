@@ -12,6 +12,7 @@ import { unlockAnswers } from './unlock.js';
 /** @import {Bytes} from './bytes.js' */
 /** @import {Calls} from './calls.js' */
 /** @import {BatchEntry, Grant, RequestView, Signed} from './request.js' */
+/** @import {Seen} from './seen.js' */
 
 /**
  * @typedef {Signed & {view: RequestView, chains: Record<string, string[]>, offers: Record<string, string>}} Asked
@@ -39,7 +40,7 @@ import { unlockAnswers } from './unlock.js';
  * @property {string[]} [names] the delegates who sign
  * @property {number} [need] how many delegates must sign
  * @property {boolean} [plain]
- * @property {(act: string, opened: Fetched, terms: {validFor?: number, reason: string, comment?: string,
+ * @property {(act: string, opened: Fetched, terms: {validFor?: number, reason: string, comment?: string, seen?: Seen,
  *   offers: Record<string, string>}) => Promise<Decision>} [decide] has a node sign, in place of the card
  */
 
@@ -171,17 +172,17 @@ export class Inbox {
    * Signs one approval for each device that lacks it. If only a digest was sent, the caller must first have the
    * person confirm it, for example with `isDocument`.
    * @param {Opened} opened as shown to the person
-   * @param {{validFor?: number, comment?: string, onProgress?: (fraction: number) => void}} [options] `validFor` is in seconds
+   * @param {{validFor?: number, comment?: string, seen?: Seen, onProgress?: (fraction: number) => void}} [options] `validFor` is in seconds
    * @returns {Promise<Outcome>}
    */
-  async approve(opened, { validFor, comment: typed = '', onProgress } = {}) {
+  async approve(opened, { validFor, comment: typed = '', seen = 'nothing', onProgress } = {}) {
     const comment = normalizeRemark(typed) || undefined;
     requireRemark('approval', comment);
     allow(validFor === undefined || validFor >= 60, 'approval:expired', 'An approval must be valid for at least a minute.');
     for (let tries = 1; ; tries++) {
       // The id is the hash of the request, so only its state can differ from what was shown.
       const fresh = { ...opened, ...(await this.#latest(opened.id)) };
-      const decision = await this.#approvals(fresh, { validFor, comment }, onProgress);
+      const decision = await this.#approvals(fresh, { validFor, comment, seen }, onProgress);
       try {
         return await this.#submit(fresh, 'approval', decision);
       } catch (e) {
@@ -221,7 +222,7 @@ export class Inbox {
   }
 
   /**
-   * @param {Fetched} fetched @param {{validFor?: number, comment?: string}} terms
+   * @param {Fetched} fetched @param {{validFor?: number, comment?: string, seen: Seen}} terms
    * @param {(fraction: number) => void} [onProgress]
    * @returns {Promise<Decision>}
    */

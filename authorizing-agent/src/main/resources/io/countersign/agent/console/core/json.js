@@ -64,6 +64,12 @@ export function shaped(code, value, shape, path = 'the content') {
   return value;
 }
 
+/** Returns the shapes of the optional fields that an object has. @param {string} code @param {Uint8Array} bytes @param {Record<string, Shape>} optional */
+export function present(code, bytes, optional) {
+  const value = readJson(code, bytes);
+  return Object.fromEntries(Object.entries(optional).filter(([field]) => value[field] !== undefined));
+}
+
 /**
  * Reads an object whose field `v` chooses its shape.
  * @param {string} code @param {Uint8Array} bytes @param {Record<number, Shape>} shapes by version

@@ -44,6 +44,7 @@ const LISTS = {
   guards: [Object],
 };
 const WHOLE = { ...FRAME, ...LISTS };
+const FIRST = { ...WHOLE, policy: Object };
 const CHANGE = { ...FRAME, length: Number, offset: Number, changes: String };
 const NOTHING = { length: 0, text: '' };
 export const MAX_RECORD = 8 << 20;
@@ -65,14 +66,14 @@ function state({ v, ring, sequence, previous, issued }, hash, { parties, agents,
 
 /** @param {Uint8Array} payload @param {string} hash */
 export function firstState(payload, hash) {
-  const record = readVersioned(CODE, payload, { 1: WHOLE, 3: { ...WHOLE, policy: Object }, 5: { ...WHOLE, policy: Object } });
+  const record = readVersioned(CODE, payload, { 1: WHOLE, 3: FIRST, 5: FIRST, 6: FIRST });
   check(record.sequence === 0 && record.previous === '0'.repeat(64), CODE, 'the pinned record is not record 0');
   return state(record, hash, record, record.policy ?? NO_POLICY);
 }
 
 /** @param {State} last @param {Uint8Array} payload @param {string} hash @returns {State} */
 export function nextState(last, payload, hash) {
-  const record = readVersioned(CODE, payload, { 1: WHOLE, 2: CHANGE, 3: CHANGE, 4: CHANGE, 5: CHANGE });
+  const record = readVersioned(CODE, payload, { 1: WHOLE, 2: CHANGE, 3: CHANGE, 4: CHANGE, 5: CHANGE, 6: CHANGE });
   const follows = record.ring === last.ring && record.sequence === last.sequence + 1 && record.previous === last.hash;
   check(follows, 'ring-record:sequence', `record ${record.sequence} does not follow record ${last.sequence}`);
   check(record.issued >= last.issued, 'ring-record:change', 'the record is dated before the current one');

@@ -3,7 +3,7 @@ import { fromBase64, hex, isHex, sha256 } from './bytes.js';
 import { hashOf } from './digest.js';
 import { CheckFailed, check } from './errors.js';
 import { verifyJob } from './job.js';
-import { readJson, readVersioned, shaped } from './json.js';
+import { present, readJson, readVersioned, shaped } from './json.js';
 import { parseJws, verifyJws } from './jws.js';
 import { ADMIN_KEY } from './ring.js';
 import { FILE_PURPOSES } from './subject.js';
@@ -76,8 +76,7 @@ function requireName(code, name) {
 
 /** Version 3 has those of its optional fields that are not empty. @param {Bytes} payload @returns {Request} */
 function readRequest(payload) {
-  const stated = readJson('request', payload);
-  const optional = Object.fromEntries(Object.entries(OPTIONAL).filter(([field]) => stated[field] !== undefined));
+  const optional = present('request', payload, OPTIONAL);
   const request = readVersioned('request', payload, { 1: REQUEST, 2: { ...REQUEST, note: String }, 3: { ...REQUEST, ...optional } });
   requireRemark('request', request.note);
   const loses = request.purpose === 'admin' && /^[a-z0-9-]{1,32}(,[a-z0-9-]{1,32})*$/.test(request.loseKeys ?? '');
