@@ -77,8 +77,10 @@ test('a coordinator without a history still lists its latest requests', async ()
 
 test('an ended request shows its evidence, but not that of another, nor an altered request', async () => {
   const asked = signed(release());
+  asked.seen = 'matched';
   await visit(`timeline/${asked.id}`);
   await sees('The evidence is valid');
+  await page.locator('.claim').getByText('Compared with their own copy').waitFor();
   await sees(CLAIMS.sha);
   await look('ended');
   if (!process.env.FIREFOX) assert.equal(await download('Download the evidence'), `evidence of ${asked.id}\n`);

@@ -1,10 +1,14 @@
-// The requests, files and verdicts that CopyComparisonTest froze.
+// The requests, files and verdicts that CopyComparisonTest and DishonestRequesterTest froze.
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 
-const frozen = JSON.parse(gunzipSync(readFileSync(new URL('copy-vectors.json.gz', import.meta.url))));
+export function frozen(name) {
+  const { cases: all, files } = JSON.parse(gunzipSync(readFileSync(new URL(`${name}-vectors.json.gz`, import.meta.url))));
+  return {
+    cases: all.map(({ wanted, ...rest }) =>
+      ({ ...rest, wanted: { ...wanted, content: wanted.form === 'content' ? new Uint8Array(Buffer.from(wanted.content, 'base64')) : null } })),
+    contentOf: (file) => Buffer.alloc(files[file].size, Buffer.from(files[file].unit, 'base64')),
+  };
+}
 
-export const cases = frozen.cases.map(({ wanted, ...rest }) =>
-  ({ ...rest, wanted: { ...wanted, content: wanted.form === 'content' ? new Uint8Array(Buffer.from(wanted.content, 'base64')) : null } }));
-
-export const contentOf = (name) => Buffer.alloc(frozen.files[name].size, Buffer.from(frozen.files[name].unit, 'base64'));
+export const { cases, contentOf } = frozen('copy');

@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { compareCopy, isNamedAfter } from '../../../authorizing-agent/src/main/resources/io/countersign/agent/console/core/copy.js';
 import { trustedComment } from '../../../authorizing-agent/src/main/resources/io/countersign/agent/console/core/derive.js';
-import { cases, contentOf } from './copy-vectors.js';
+import { cases, contentOf, frozen } from './copy-vectors.js';
 
 const blobs = new Map();
 const blobOf = (name) => blobs.get(name) ?? blobs.set(name, new Blob([contentOf(name)])).get(name);
@@ -18,6 +18,21 @@ test('each format, key type and size gets the verdict of the terminal', async ()
     const found = await compareCopy(blobOf(file), wanted);
     assert.deepEqual([found.verdict, found.format ?? ''], [verdict, format], `${wanted.name}, ${wanted.alg}, with ${file}`);
   }
+});
+
+test('a dishonest requester gets a match only where the terminal gives one, and in the same format', async () => {
+  const attempts = frozen('dishonest');
+  assert.ok(attempts.cases.filter(({ truth }) => truth === 'false').length > 100);
+  const wrong = [];
+  for (const { wanted, file, label, truth, format } of attempts.cases) {
+    const found = await compareCopy(new Blob([attempts.contentOf(file)]), wanted);
+    if (truth === (found.verdict === 'matches' ? 'false' : 'honest') || (found.format ?? '') !== format) wrong.push(`${label}, ${wanted.alg}: ${found.verdict}`);
+  }
+  assert.deepEqual(wrong, []);
+});
+
+test('without the key’s fingerprint, an OpenPGP copy is neither confirmed nor ruled out', async () => {
+  assert.equal((await compareCopy(blobOf('text-300'), { ...find('text-300', 'openpgp').wanted, fingerprints: [] })).verdict, 'unknown');
 });
 
 test('a match says what else is signed', async () => {

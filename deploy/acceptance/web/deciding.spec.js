@@ -182,7 +182,8 @@ test('a CSR is compared with the certificate, and a private key never leaves the
 
 /** Asks for what a real format made of a file. */
 function askAs(format, file, review) {
-  const { content, name, purpose, size, digest, form } = cases.find((one) => one.file === file && one.format === format && !one.wanted.subject).wanted;
+  const { content, name, purpose, size, digest, form, fingerprints } = cases.find((one) => one.file === file && one.format === format && !one.wanted.subject).wanted;
+  ring.fingerprints = fingerprints;
   return ring.ask(name, content ?? '', { purpose, size, digest, form }, review);
 }
 
@@ -229,7 +230,8 @@ test('an OpenPGP key signature names no file, and asks for no copy', async () =>
 });
 
 test('a batch with a large file needs copies, as the file alone does', async () => {
-  const { name, purpose, alg, size, digest } = cases.find((one) => one.file === 'text-1048653' && one.format === 'openpgp' && !one.wanted.subject).wanted;
+  const { name, purpose, alg, size, digest, fingerprints } = cases.find((one) => one.file === 'text-1048653' && one.format === 'openpgp' && !one.wanted.subject).wanted;
+  ring.fingerprints = fingerprints;
   const entries = [{ name, purpose, alg, size, digest }, described('notes.txt', 'notes')].map((entry) => ({ ...entry, content: '' }));
   await open(ring.ask('batch', JSON.stringify({ v: 1, entries }), { purpose: 'batch' }));
   await sees('first choose your copies');
@@ -239,6 +241,7 @@ test('a batch with a large file needs copies, as the file alone does', async () 
   await look('copy-batch');
   await choose(['notes.txt', 'notes']);
   await sees('Your copies match 2 of 2');
+  assert.deepEqual(await page.locator('.entries .quoted').allTextContents(), ['notes']);
   assert.ok(await canApprove());
 });
 
@@ -250,6 +253,7 @@ function rpm(name, claims = {}) {
   const start = RPM.lastIndexOf(Buffer.from('8eade801', 'hex'));
   const header = RPM.subarray(start, start + 16 + 16 * RPM.readUInt32BE(start + 8) + RPM.readUInt32BE(start + 12));
   const parameters = { package: 'widget', version: '2:1.0-1', architecture: 'noarch', time: '2029-07-18T05:49:52Z', fingerprint: 'AB'.repeat(20) };
+  ring.fingerprints = [parameters.fingerprint];
   const signed = Buffer.concat([header, Buffer.from(`04000108001d050270000000162104${parameters.fingerprint}04ff00000023`, 'hex')]);
   const subject = { name, size: RPM.length, sha256: sha256(RPM), format: 'rpm', ...claims, parameters: { ...parameters, ...claims.parameters } };
   return { ...described(name, signed), subject };
@@ -278,6 +282,13 @@ test('a package is the requester’s claim until a copy gives the signed bytes',
     assert.equal(await canApprove(), false);
   }
   await look('package-unknown');
+
+  const forged = ask(rpm('a.rpm'));
+  ring.fingerprints = ['CD'.repeat(20)];
+  await open(forged);
+  await choose(['a.rpm', RPM]);
+  await sees('fingerprint that is not the key’s');
+  assert.equal(await canApprove(), false);
 });
 
 test('evidence is compared with its package', async () => {
@@ -307,6 +318,44 @@ test('of a batch of packages, the one with a changed payload is named', async ()
   await look('packages-screen');
   await choose([names[1], RPM]);
   await sees('Your copies match 20 of 20');
+  assert.ok(await canApprove());
+});
+
+test('an enclosed entry that is only hashes comes first, and never passes among matching ones', async () => {
+  const honest = Array.from({ length: 20 }, (_, at) => [`part-${at}.zip`, `part ${at}`]);
+  const enclosed = (name, bytes) => ({ ...described(name, bytes), content: Buffer.from(bytes).toString('base64') });
+  const { content } = cases.find((one) => one.file === 'text-300' && one.format === 'sshsig').wanted;
+  const subject = { name: 'install.sh', size: 4, sha256: sha256('true'), format: 'sshsig', parameters: {} };
+  async function compareWith(last, review) {
+    const entries = [...honest.map((file) => ({ ...described(...file), content: '' })), last];
+    await open(ring.ask('batch', JSON.stringify({ v: last.subject ? 2 : 1, entries }), { purpose: 'batch' }, { kind: 'batch', entries: { 20: review } }));
+    await choose(...honest);
+    await sees('Your copies match 20 of 21');
+  }
+  await compareWith({ ...enclosed('install.sh', content), subject }, { kind: 'signing-input' });
+  assert.equal(await canApprove(), false);
+  await sees('Add your copies of install.sh');
+  assert.match(await page.locator('.entries > li').first().textContent(), /^install.shNot compared/);
+  await choose(['install.sh', 'true']);
+  await sees('The request states no usable namespace');
+  assert.equal(await canApprove(), false);
+  assert.deepEqual(await axe(page), []);
+  await look('batch-unmatched-screen');
+
+  await compareWith(enclosed('SHA256SUMS', SUMS.repeat(30)), { shown: true });
+  await sees('more characters are not shown');
+  assert.equal(await canApprove(), false);
+  await press(page, 'Show all');
+  await sees('read them below: SHA256SUMS');
+  assert.ok(await canApprove());
+});
+
+test('a key that demands comparison gets no approval without it', async () => {
+  await open(ring.ask('notes.txt', 'notes', {}, { shown: true, needed: 'matched' }));
+  assert.equal(await canApprove(), false);
+  await sees('Key release counts your approval only if you have compared');
+  await choose(['notes.txt', 'notes']);
+  await sees('This is the document');
   assert.ok(await canApprove());
 });
 
@@ -347,13 +396,14 @@ test('a substitution whose count is used up is not active', async () => {
 });
 
 test('checked evidence shows the note, the commit and each comment once', async () => {
-  const devices = ['amber', 'dune'].map((name) => ({ name, approvals: [{ agent: 'ben', comments: { ben: 'Looks right' } }] }));
+  const devices = ['amber', 'dune'].map((name) => ({ name, approvals: [{ agent: 'ben', seen: 'matched', comments: { ben: 'Looks right' } }, { agent: 'cy', seen: 'nothing' }, { agent: 'dee' }] }));
   const { id, view } = release();
   ring.report = { good: true, ...view, evidence: { ...view, request: id, record: 1, released: view.accepted, note: NOTE, job: { commit: COMMIT }, devices } };
   await visit('evidence');
   await page.getByLabel('Choose the evidence').setInputFiles({ name: 'a.evidence', mimeType: 'text/plain', buffer: Buffer.from('text') });
   await sees(COMMIT);
   assert.deepEqual(await page.locator('.says').allTextContents(), [`build says: ${NOTE}`, 'ben says: Looks right']);
+  assert.deepEqual(await group('Devices that signed').locator('dt, dd').allTextContents(), ['Compared with their own copy', 'ben', 'Compared nothing', 'cy']);
   await look('evidence');
 });
 
@@ -385,4 +435,27 @@ test('a link uses the session of another tab, until that is idle or signed out',
   await Promise.all([closed, last, late].map((tab) => tab.close()));
   await page.goto('about:blank');
   await node.signIn(ada);
+});
+
+// This test is last, because the page keeps the record that it adds.
+test('the last dialog says what was seen, and from record version 6 the approval states it', async () => {
+  ring.upgrade(6);
+  const program = () => ring.ask('app.exe', 'MZ\0', {}, { kind: 'binary' });
+  const long = () => ring.ask('SHA256SUMS', SUMS.repeat(30), {}, { shown: true });
+  for (const [asked, act, words, expected] of [
+    [long(), null, /Not compared/, 'nothing'],
+    [long(), () => press(page, 'Show all'), /You rely on what the sheet shows/, 'shown'],
+    [ring.ask('token', 'a', { form: 'digest', size: -1 }), () => page.getByLabel('Or enter the digest').fill(sha256('a')), /Not compared/, 'nothing'],
+    [program(), null, /Not compared/, 'nothing'],
+    [program(), () => choose(['app.exe', 'MZ\0']).then(() => sees('This is the document')), /Your copy matches/, 'matched'],
+  ]) {
+    await open(asked);
+    await act?.();
+    await press(page, 'Approve');
+    assert.match(await dialogText(), words);
+    await look(`${expected}-dialog`);
+    await press(page, 'Sign the approval');
+    await sees('You approved this request');
+    assert.deepEqual(ring.received.splice(0).map(({ v, seen }) => [v, seen]), Array(5).fill([4, expected]));
+  }
 });

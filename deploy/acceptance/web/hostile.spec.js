@@ -56,7 +56,6 @@ test('awkward strings stay text on the sheet', async () => {
 
   const names = AWKWARD.filter(isName);
   await open(ring.ask('batch', ...batchOf(names.map((name) => [name, name]))));
-  await press(page, 'Show all');
   await requireText('.entries strong', names);
 });
 

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { answer, core, expected, history, inputs, payload, problem, scene, tampered } from './vectors.js';
 
 const { Calls, sealedSend } = await core('calls');
+const { signStatement } = await core('delegation');
 const { NotAllowed } = await core('errors');
 const { signJws } = await core('jws');
 
@@ -13,11 +14,34 @@ const OWN_CODES = { 'a batch with a wrong entry': 'request:digest', 'a grant for
 for (const [name, { act }] of Object.entries(inputs.decisions)) {
   test(`as in Java: ${name}`, async () => {
     const { id, inbox, mock } = await scene(name);
-    const decided = inbox.open(id).then((opened) => inbox[act](opened, act === 'approve' ? { validFor: 600, comment: opened.request.note } : 'falsche Größe'));
+    const decided = inbox.open(id).then((opened) => inbox[act](opened, act === 'approve' ? { validFor: 600, comment: opened.request.note, seen: 'matched' } : 'falsche Größe'));
     assert.deepEqual(await decided.then(() => mock.received, (e) => e.check ?? e), OWN_CODES[name] ?? expected[name]);
     if (typeof expected[name] === 'string') assert.deepEqual(mock.received, []);
   });
 }
+
+test('at record version 6, an approval states what was seen, as in Java', async () => {
+  for (const name of ['a document', 'a note', 'a chain', 'a chain that states what was seen']) {
+    const { id, inbox, mock } = await scene(name);
+    mock.records = history('people at version 6');
+    const opened = await inbox.open(id);
+    for (const seen of ['matched', 'shown', undefined]) {
+      await inbox.approve(opened, { validFor: 600, comment: opened.request.note, seen });
+      assert.deepEqual(mock.received.splice(0), expected[`${name}, ${seen ?? 'nothing'}`]);
+    }
+  }
+});
+
+test('the holder of a role states what they saw only from record version 6, as in Java', async () => {
+  const decide = async (act, opened, terms) =>
+    ({ words: [await signStatement(ring, card, opened, { ...terms, act, principal: 'bo', certificate: '', now: inputs.now })], notes: [] });
+  const { id, inbox, mock, ring, card } = await scene('a document', { principal: 'bo', names: ['ada'], decide });
+  for (const name of ['people', 'people at version 6']) {
+    mock.records = history(name);
+    await inbox.approve(await inbox.open(id), { comment: 'Built again', seen: 'shown' });
+  }
+  assert.deepEqual(mock.received, expected.statements);
+});
 
 test('a call is signed as in Java, and names its evidence', async () => {
   const { id, inbox, mock, card } = await scene('a document');

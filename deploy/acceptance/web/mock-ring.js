@@ -58,6 +58,8 @@ export class MockRing {
   searched = null;
   /** How many of the records the node has. */
   atNode = 2;
+  /** The release key's in OpenPGP, as the node gives them. */
+  fingerprints = [];
   ca = new MockCa();
   #changes = new EventEmitter().setMaxListeners(0);
   #version = 1;
@@ -125,6 +127,12 @@ export class MockRing {
     this.atNode = this.records.push(jws(this.admin, 'ring', { ...last, v: 4, sequence: last.sequence + 1, previous: idOf(last), length: changes.length, changes }));
   }
 
+  /** Adds a record that only changes the version. */
+  upgrade(v) {
+    const last = payloadOf(this.records.at(-1));
+    this.records.push(jws(this.admin, 'ring', { ...last, v, sequence: last.sequence + 1, previous: idOf(last) }));
+  }
+
   /** Answers under /v1/inbox/own. */
   #own(id, evidence) {
     if (evidence) {
@@ -189,8 +197,9 @@ export class MockRing {
   review({ request, entry, copy }) {
     const { review } = this.requests.get(idOf(payloadOf(request))) ?? {};
     const headline = { kind: 'Document', sentence: `sign ${payloadOf(request).name}` };
+    const part = entry === undefined ? review : review?.entries?.[entry];
     if (copy) this.copies.push(Buffer.from(copy, 'base64url'));
-    return { kind: 'text', title: 'text', headline, changes: [], items: [], cut: false, warnings: [], ...(entry === undefined && review) };
+    return { kind: 'text', title: 'text', headline, changes: [], items: [], cut: false, warnings: [], fingerprints: this.fingerprints, ...part };
   }
 
   history() {
@@ -235,7 +244,7 @@ export class MockRing {
     const entries = [...this.requests.values()].reverse().map(({ view, request }) => ({
       ...view, purpose: 'document', note: (request && payloadOf(request).note) ?? '', under: '',
       refusals: view.people.declined.map(({ agent, reason }) => ({ name: agent, by: [], text: reason })),
-      job: view.requester === 'pipeline' ? { repository: 'acme/app', tag: 'v2.4.0' } : {}, approvals: view.people.approved.map((name) => ({ name, by: [], text: '' })),
+      job: view.requester === 'pipeline' ? { repository: 'acme/app', tag: 'v2.4.0' } : {}, approvals: view.people.approved.map((name) => ({ name, by: [], text: '', seen: this.requests.get(view.id)?.seen })),
     }));
     if (id) return { entry: entries.find((entry) => entry.id === id), request: this.requests.get(id).request, timeline: this.overview(`/v1/overview/requests/${id}`).timeline };
     this.searched = Object.fromEntries(searchParams);

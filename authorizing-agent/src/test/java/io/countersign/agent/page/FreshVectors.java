@@ -6,6 +6,8 @@ import static io.countersign.protocol.testing.TestRing.REQUESTER;
 import static io.countersign.protocol.testing.TestRing.VISITOR;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.countersign.agent.ApproverCard;
+import io.countersign.agent.OwnHand;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.IdentitySigner;
@@ -20,6 +22,7 @@ import io.countersign.protocol.evidence.RecordDraft;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -38,11 +41,14 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.security.SecureRandom;
 import java.security.cert.CertificateEncodingException;
+import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -74,6 +80,7 @@ final class FreshVectors {
     records();
     proposals();
     chains();
+    statements();
     Map<String, Octets> cards = new TreeMap<>();
     for (String name : List.of("ada", "bo", "cy", "dee")) {
       cards.put(name, Octets.of(people.card(name).getPrivate().getEncoded()));
@@ -123,6 +130,8 @@ final class FreshVectors {
         "version 3", List.of(byAdmin(new Configuration(ring.record(), policy).firstPayload())));
     histories.put(
         "version 5", List.of(byAdmin(new Configuration(ring.record(), policy).firstPayload(5))));
+    histories.put(
+        "version 6", List.of(byAdmin(new Configuration(ring.record(), policy).firstPayload(6))));
     histories.put("an upgrade", List.of(made.text(), people.upgrade(made.freshRing())));
   }
 
@@ -155,7 +164,7 @@ final class FreshVectors {
     Map.of(
             "a repeated field", next.replaceFirst("\\{", "{\"offset\":0,"),
             "an unknown field", next.replaceFirst("\\{", "{\"more\":0,"),
-            "a later version", next.replace("\"v\":5", "\"v\":6"),
+            "a later version", next.replace("\"v\":5", "\"v\":7"),
             "an earlier version", next.replace("\"v\":5", "\"v\":2"),
             "another predecessor", next.replace(ring.hash().hex(), ring.genesis().hex()),
             "an earlier date", next.replaceFirst("\"issued\":\\d+", "\"issued\":1"),
@@ -324,6 +333,36 @@ final class FreshVectors {
             "a chain with a delegate", List.of(delegation.approve("bo", FIRST, request, "", via)),
             "approved at one device", List.of(people.approve(ring, "ada", FIRST, request, "")))
         .forEach((name, chain) -> put(name, "ada", "approve", request.jws(), TEXT, chain));
+  }
+
+  /** Moves the ring to version 6, so it must come last. */
+  private void statements() {
+    histories.put(
+        PageVectors.STATING,
+        plus(Objects.requireNonNull(histories.get(PageVectors.PEOPLE)), people.upgrade(ring, 6)));
+    SignedRequest request = document();
+    ApproverCard card =
+        new PageVectors.FrozenCard(
+            "bo",
+            ring.agent("bo").orElseThrow().userKey(),
+            Octets.of(people.card("bo").getPrivate().getEncoded()));
+    List<SignedApproval> bo =
+        new OwnHand(ring, card, InstantSource.fixed(now))
+            .approveAll(
+                request.id(),
+                request.jws().text(),
+                TEXT,
+                Map.of(),
+                Duration.ofMinutes(10),
+                "Built again",
+                Seen.MATCHED);
+    put(
+        "a chain that states what was seen",
+        "ada",
+        "approve",
+        request.jws(),
+        TEXT,
+        bo.subList(0, 1));
   }
 
   private SignedRequest document() {

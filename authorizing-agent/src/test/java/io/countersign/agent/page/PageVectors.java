@@ -9,7 +9,9 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -33,7 +35,8 @@ import java.util.function.Supplier;
  *
  * @param histories positions in {@code records}, from record 0; the last may be invalid
  * @param cards private keys that protect nothing, in PKCS#8
- * @param decisions made in the history {@link #PEOPLE}
+ * @param decisions made in the history {@link #PEOPLE}, and some again in {@link #STATING} with
+ *     each {@link Seen}
  */
 record PageVectors(
     long now,
@@ -42,6 +45,9 @@ record PageVectors(
     Map<String, Octets> cards,
     Map<String, Decision> decisions) {
   static final String PEOPLE = "people";
+  static final String STATING = "people at version 6";
+  private static final List<String> RESTATED =
+      List.of("a document", "a note", "a chain", "a chain that states what was seen");
 
   /**
    * @param content empty if only the digest is sent
@@ -72,7 +78,15 @@ record PageVectors(
     Map<String, Object> results = new TreeMap<>();
     histories.forEach((name, one) -> results.put(name, orCheck(() -> summary(ring(one)))));
     Ring ring = ring(Objects.requireNonNull(histories.get(PEOPLE)));
-    decisions.forEach((name, one) -> results.put(name, orCheck(() -> signed(ring, one))));
+    decisions.forEach(
+        (name, one) -> results.put(name, orCheck(() -> signed(ring, one, Seen.MATCHED))));
+    Ring stating = ring(Objects.requireNonNull(histories.get(STATING)));
+    for (Seen seen : Seen.values()) {
+      for (String name : RESTATED) {
+        Decision one = Objects.requireNonNull(decisions.get(name));
+        results.put(name + ", " + seen.label(), signed(stating, one, seen));
+      }
+    }
     String zeros = "0".repeat(32);
     ApproverCard ada = card(ring, "ada");
     results.put(
@@ -88,6 +102,16 @@ record PageVectors(
                 "/v1/inbox",
                 "")
             .sign(ada.serial(), ada::sign));
+    SignedRequest asked =
+        SignedRequest.verified(Objects.requireNonNull(decisions.get("a document")).request(), ring);
+    Statement said =
+        Statement.of("ada", Statement.APPROVE, "bo", "", asked, Instant.ofEpochSecond(now))
+            .withComment("Built again");
+    results.put(
+        "statements",
+        List.of(
+            said.sign(ada.serial(), ada::sign),
+            said.withSeen(Seen.SHOWN).sign(ada.serial(), ada::sign)));
     return new Frozen(this, results);
   }
 
@@ -125,7 +149,7 @@ record PageVectors(
         ring.policy());
   }
 
-  private List<String> signed(Ring ring, Decision one) {
+  private List<String> signed(Ring ring, Decision one, Seen seen) {
     InstantSource clock = InstantSource.fixed(Instant.ofEpochSecond(now));
     OwnHand hand = new OwnHand(ring, card(ring, one.person()), clock);
     Octets id = Octets.ofHex(one.id());
@@ -135,7 +159,7 @@ record PageVectors(
     Octets content = one.content().length() == 0 ? null : one.content();
     String comment = SignedRequest.verified(one.request(), ring).request().note();
     return hand
-        .approveAll(id, one.request(), content, one.chains(), Duration.ofMinutes(10), comment)
+        .approveAll(id, one.request(), content, one.chains(), Duration.ofMinutes(10), comment, seen)
         .stream()
         .map(approval -> approval.jws().text())
         .toList();
@@ -146,8 +170,7 @@ record PageVectors(
         name, ring.agent(name).orElseThrow().userKey(), Objects.requireNonNull(cards.get(name)));
   }
 
-  private record FrozenCard(String name, RSAPublicKey publicKey, Octets pkcs8)
-      implements ApproverCard {
+  record FrozenCard(String name, RSAPublicKey publicKey, Octets pkcs8) implements ApproverCard {
     @Override
     public byte[] sign(byte[] message) {
       try {

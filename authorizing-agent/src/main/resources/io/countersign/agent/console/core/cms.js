@@ -1,11 +1,12 @@
 // The attributes that a detached CMS signature signs, as CmsFormat.java writes them.
-import { hex, utf8 } from './bytes.js';
-import { CONTENT_TYPE, DATA, FIELD, MESSAGE_DIGEST, NULL, OCTETS, OID, SEQUENCE, SIGNING_CERTIFICATE, der, hashOid, pkcs, writeAttributes } from './der.js';
+import { equal, hex, latin1, utf8 } from './bytes.js';
+import {
+  CONTENT_TYPE, DATA, ED25519, FIELD, INTEGER, MESSAGE_DIGEST, NULL, OCTETS, OID, RSA, SEQUENCE, SIGNING_CERTIFICATE, der, hashOid, pkcs, readAttributes, writeAttributes,
+} from './der.js';
 import { hashOf } from './digest.js';
 
-const [SIGNING_TIME, ALGORITHM_PROTECTION, RSA, MGF1, PSS] = ['0905', '0934', '0101', '0108', '010a'].map(pkcs);
-const ED25519 = '2b6570';
-const [INTEGER, UTC_TIME, GENERALIZED_TIME] = [0x02, 0x17, 0x18];
+const [SIGNING_TIME, ALGORITHM_PROTECTION, MGF1, PSS] = ['0905', '0934', '0108', '010a'].map(pkcs);
+const [UTC_TIME, GENERALIZED_TIME] = [0x17, 0x18];
 
 /** Returns the fields of an AlgorithmIdentifier. @param {string} alg */
 function scheme(alg) {
@@ -26,4 +27,15 @@ export function cmsAttributes(alg, digest, { time, certificate }) {
     [SIGNING_CERTIFICATE]: der(SEQUENCE, der(SEQUENCE, der(SEQUENCE, der(OCTETS, certificate)))),
     [ALGORITHM_PROTECTION]: der(SEQUENCE, der(SEQUENCE, hashOid(hashOf(alg))), der(FIELD + 1, scheme(alg))),
   });
+}
+
+/** Reads the time and the certificate's hash. Gives nothing for bytes that this format does not write. @param {string} alg @param {import('./bytes.js').Bytes | null} content */
+export function cmsParameters(alg, content) {
+  const values = readAttributes(content);
+  const [digest, date, signer] = [MESSAGE_DIGEST, SIGNING_TIME, SIGNING_CERTIFICATE].map((type) => values?.(type)[0]);
+  if (!content || !digest || !date || !signer) return undefined;
+  const digits = latin1(date);
+  const time = digits.padStart(15, digits < '50' ? '20' : '19').replace(/(....)(..)(..)(..)(..)/, '$1-$2-$3T$4:$5:');
+  const parameters = { time, certificate: hex(signer.subarray(-32)) };
+  return equal(content, cmsAttributes(alg, hex(digest), parameters)) ? parameters : undefined;
 }

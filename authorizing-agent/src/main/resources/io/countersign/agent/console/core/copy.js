@@ -1,30 +1,30 @@
-// Decides whether a requested signature would cover a person's own file. It rebuilds the signed bytes from the file, or
-// finds the file's hash in them, and takes no server's word. CopyComparison.java does the same for the terminal.
+// Decides whether a requested signature would cover a person's own file. A file matches only if this page has made every
+// signed byte: from the file, the key, and short values that it checks. CopyComparison.java does the same for the terminal.
 import { descriptionIn } from './authenticode.js';
 import { equal, fromBase64, fromBase64url, hex, latin1 } from './bytes.js';
-import { CONTENT_TYPE, DATA, MESSAGE_DIGEST, SIGNING_CERTIFICATE, readAttributes } from './der.js';
-import { SIGNATURE_BYTES, compareAs, textOf, trimmed, trustedComment } from './derive.js';
+import { cmsParameters } from './cms.js';
+import { readAttributes } from './der.js';
+import { Unusable, textOf, trimmed } from './derive.js';
 import { hashFile, isDocument } from './digest.js';
-import { CheckFailed } from './errors.js';
-import { bytesOf } from './fields.js';
-import { LARGEST_SIGNATURE_FILE, SIGNATURE_FILE_START } from './jar.js';
+import { CheckFailed, ifWellFormed } from './errors.js';
+import { bytesOf, sshStrings } from './fields.js';
+import { FORMATS } from './formats.js';
+import { SIGNATURE_FILE_START } from './jar.js';
+import { headerIn, headerOf } from './jose.js';
 import { readJson } from './json.js';
-import { trailerIn } from './openpgp.js';
 import { hasControls } from './request.js';
 import { isRpm, readRpm } from './rpm.js';
 import { FILE_PURPOSES, isKeySignature, parseName, statedFile } from './subject.js';
-import { isZip } from './zip.js';
 
 /** @import {Bytes} from './bytes.js' */
 /** @import {Watch} from './digest.js' */
 /**
- * @typedef {import('./request.js').Document & {content: Bytes | null, form?: string, publicKey: string}} Wanted
- *   a verified request or batch entry; `publicKey` is in hex, and only read for Ed25519
+ * @typedef {import('./request.js').Document & {content: Bytes | null, form?: string, spki: string, fingerprints: string[] | null}} Wanted
+ *   a verified request or batch entry, with its key in base64 and that key's OpenPGP fingerprints, or null if they are not to be checked
  * @typedef {{verdict: 'matches', format: string, parameters: Record<string, string>, confirmed?: boolean}
- *   | {verdict: 'differs', why?: string} | {verdict: 'unknown', why: string}} Finding
- *   `confirmed` is true if the request has a subject, and all of it but the name holds for the file
- * @typedef {(file: Blob, wanted: Wanted, watch: Watch) => Promise<Finding | undefined>} Format
- *   recognises a request without a subject, and gives nothing if that is in another format
+ *   | {verdict: 'differs', why?: string, rebuilt?: boolean} | {verdict: 'unknown', why: string}} Finding
+ *   `confirmed` is true if the request has a subject, and all of it but the name holds for the file;
+ *   `rebuilt` is true if the file gives the signed bytes, but only with a value that is refused
  */
 
 const LARGEST_ENCLOSED = 1 << 20;
@@ -34,8 +34,6 @@ const HASH_BYTES = 64;
 const KEY_LINE = /^[ \t]*(?:ssh|ecdsa|sk)-\S+[ \t]+(AAAA[\w+/=]+)/gm;
 /** The form of RFC 4716, which PuTTY writes. */
 const KEY_BLOCK = /^(AAAA[\w+/=\s]+)---- END SSH2 PUBLIC KEY/gm;
-/** Formats that leave parts of a file unsigned, so that copies with different hashes can match. */
-const PARTIAL = ['authenticode', 'jar', 'jws', 'openpgp-clear', 'rpm'];
 /** The starts of files that hold their own signatures: ZIP, RPM, PE, MSI, PDF and ELF. */
 const CONTAINER = /^(504b0304|edabeedb|4d5a|d0cf11e0|25504446|7f454c46)/;
 
@@ -45,6 +43,7 @@ const DIFFERS = { verdict: 'differs' };
 /** @param {string} why @returns {Finding} */
 const unknown = (why) => ({ verdict: 'unknown', why });
 
+const NO_FILE = unknown('the request is not made from a file, so judge it by what the sheet shows');
 const FOREIGN = unknown('another tool may have made the signed bytes from it');
 
 /** @param {boolean} same @param {string} format @returns {Finding} */
@@ -53,113 +52,77 @@ const judged = (same, format, parameters = {}) => (same ? { verdict: 'matches', 
 /** @param {Blob} file */
 const isContainer = async (file) => CONTAINER.test(hex(await bytesOf(file.slice(0, 4))));
 
-/** Runs a reader of untrusted bytes, and gives nothing if they are malformed. @template T @param {() => T | Promise<T>} read */
-async function ifWellFormed(read) {
+/**
+ * Decides whether a format makes the request's bytes from the file.
+ * @param {Blob} file @param {Wanted} wanted @param {{format: string, parameters: Record<string, string>}} terms @param {Watch} watch
+ * @returns {Promise<Finding>}
+ */
+async function compareAs(file, wanted, { format, parameters: stated }, watch) {
+  if (!FORMATS[format]) return unknown(`this page does not know the format ${format}`);
+  let rebuilt = false;
   try {
-    return await read();
+    const { signed, parameters, check } = await FORMATS[format].derive(file, wanted, stated, watch);
+    rebuilt = signed instanceof Blob ? await isDocument(signed, wanted, watch) : signed.size === wanted.size && signed.digest === wanted.digest;
+    if (rebuilt) check?.();
+    return judged(rebuilt, format, parameters);
   } catch (error) {
-    if (error instanceof CheckFailed) return undefined;
+    if (error instanceof Unusable) return unknown(error.message);
+    if (error instanceof CheckFailed) return { verdict: 'differs', why: error.message, rebuilt };
     throw error;
   }
 }
 
-/** Reads the first strings of SSH's encoding. @param {Bytes} bytes @param {number} count */
-function sshStrings(bytes, count) {
-  const strings = [];
-  let at = 0;
-  while (strings.length < count && at + 4 <= bytes.length) {
-    const end = at + 4 + new DataView(bytes.buffer, bytes.byteOffset).getUint32(at);
-    if (end > bytes.length) break;
-    strings.push(bytes.subarray(at + 4, (at = end)));
-  }
-  return { strings, rest: bytes.subarray(at) };
-}
-
-/** rpmsign asks for an OpenPGP signature of a package's header, and may ask again with the payload. @type {typeof compareAs} */
-async function asFileOrHeader(file, wanted, terms, watch) {
-  const found = await compareAs(file, wanted, terms, watch);
-  if (found.verdict !== 'differs' || terms.format !== 'openpgp' || !(await isRpm(file))) return found;
+/**
+ * rpmsign asks for an OpenPGP signature of a package's header, and may ask again with the payload.
+ * @param {Blob} file @param {string} format @param {(part: Blob) => Promise<Finding>} compare @param {Watch} watch @returns {Promise<Finding>}
+ */
+async function asFileOrHeader(file, format, compare, watch) {
+  const found = await compare(file);
+  if (found.verdict !== 'differs' || format !== 'openpgp' || !(await isRpm(file))) return found;
   const rpm = await readRpm(file, watch).catch((error) => (error instanceof CheckFailed ? error : Promise.reject(error)));
   if (rpm instanceof CheckFailed) return { verdict: 'differs', why: rpm.message };
   for (const part of [rpm.header, new Blob([rpm.header, rpm.payload])]) {
-    const inner = await compareAs(part, wanted, terms, watch);
-    if (inner.verdict !== 'matches') continue;
+    const inner = await compare(part);
+    if (inner === DIFFERS) continue;
+    if (inner.verdict !== 'matches') return inner;
     if (part === rpm.header && !rpm.coversPayload) return unknown('its header is the signed one, but has no digest of its payload');
     return judged(true, 'rpm', { ...rpm.facts, ...inner.parameters });
   }
   return found;
 }
 
-/** The terms are in the signed bytes, or in the name if those are a hash or were not sent. @type {Format} */
-async function openPgp(file, wanted, watch) {
-  const terms = wanted.content && wanted.alg !== 'Ed25519' ? trailerIn(wanted.content) : parseName(wanted.name);
-  return terms?.parameters.time ? asFileOrHeader(file, wanted, terms, watch) : undefined;
-}
-
-/** @type {Format} */
-async function sshSignature(file, { content }, watch) {
-  if (!content || latin1(content.subarray(0, 6)) !== 'SSHSIG') return undefined;
-  const { strings: [namespace, reserved, label, digest], rest } = sshStrings(content.subarray(6), 4);
-  if (!digest || reserved.length || rest.length || !/^sha(256|512)$/.test(latin1(label))) return undefined;
-  return judged(hex(digest) === await hashFile(file, `SHA-${latin1(label).slice(3)}`, watch), 'sshsig', { namespace: latin1(namespace) });
-}
-
-/** @type {Format} */
-async function authenticode(file, wanted, watch) {
-  const description = wanted.content ? descriptionIn(wanted.content) : parseName(wanted.name).parameters.description ?? '';
-  if (description === undefined) return undefined;
-  const found = await compareAs(file, wanted, { format: 'authenticode', parameters: { description } }, watch);
-  return wanted.content || found.verdict === 'matches' ? found : undefined;
-}
-
-/** @type {Format} */
-async function cms(file, { content }, watch) {
-  const values = readAttributes(content);
-  if (!values) return undefined;
-  const [digest = '', second] = values(MESSAGE_DIGEST).map(hex);
-  if (values(CONTENT_TYPE).map(hex).join() !== DATA || second !== undefined || ![64, 96, 128].includes(digest.length)) return FOREIGN;
-  const same = digest === await hashFile(file, `SHA-${4 * digest.length}`, watch);
-  return !same && !values(SIGNING_CERTIFICATE).length && await isContainer(file) ? FOREIGN : judged(same, 'cms');
-}
-
-/** @type {Format} */
-async function jws(file, wanted, watch) {
-  const [, head] = /^([\w-]+)\.[\w-]*$/.exec(wanted.content ? latin1(wanted.content) : '') ?? [];
-  const header = head && await ifWellFormed(() => readJson('jws', fromBase64url(head)));
-  return header?.alg ? compareAs(file, wanted, { format: 'jws', parameters: {} }, watch) : undefined;
-}
-
-/** @type {Format} */
-async function jar(file, wanted, watch) {
-  const { content, size, name } = wanted;
-  const start = content && latin1(content.subarray(0, SIGNATURE_FILE_START.length));
-  if (start?.startsWith('Signature-Version: ') && start !== SIGNATURE_FILE_START) return FOREIGN;
-  const possible = content ? start === SIGNATURE_FILE_START : size > 0 && size <= LARGEST_SIGNATURE_FILE && !parseName(name).format;
-  const found = possible && await isZip(file) ? await compareAs(file, wanted, { format: 'jar', parameters: {} }, watch) : undefined;
-  return found?.verdict === 'differs' ? undefined : found;
-}
-
-/** @type {Format} */
-async function minisign(file, wanted, watch) {
-  const part = trustedComment(wanted.content) ? 'comment' : '';
-  const possible = wanted.alg === 'Ed25519' && !parseName(wanted.name).parameters.time && (part || wanted.size === SIGNATURE_BYTES);
-  const found = possible ? await compareAs(file, wanted, { format: 'minisign', parameters: { part } }, watch) : undefined;
-  return found?.verdict === 'differs' && !part && !parseName(wanted.name).format ? undefined : found;
-}
-
-/** @type {Format} */
-async function dsse(file, wanted, watch) {
-  const found = await compareAs(file, wanted, { format: 'dsse', parameters: {} }, watch);
-  return found.verdict === 'matches' || (wanted.content && latin1(wanted.content.subarray(0, 7)) === 'DSSEv1 ') ? found : undefined;
-}
-
-/** Bytes in no known format do not rule out a file that a tool signs in a way of its own. @type {Format} */
-async function ofAnotherTool(file, { alg, content, name }) {
-  if (!content || parseName(name).format) return undefined;
+/**
+ * Returns true for bytes that no format here writes, but that a tool may have made from the file in a way of its own.
+ * @param {Blob} file @param {Wanted} wanted
+ */
+async function isOfAnotherTool(file, { alg, content, name, spki }) {
+  if (!content || parseName(name).format) return false;
+  if (readAttributes(content)) return !cmsParameters(alg, content) && descriptionIn(content) === undefined;
+  const header = await headerIn(content);
+  if (header) return !spki || header.text !== await headerOf(alg, spki, header);
+  const start = latin1(content.subarray(0, 64));
+  if (start.startsWith('Signature-Version: ')) return !start.startsWith(SIGNATURE_FILE_START);
   // An Ed25519 key takes no digest, so a tool that hashes first sends the hash as the message.
-  if (alg === 'Ed25519' && content.length === HASH_BYTES && file.size !== HASH_BYTES && !textOf(content)) return FOREIGN;
-  const xml = /^<(\w+:)?SignedInfo/.test(latin1(content.subarray(0, 64)));
-  return xml || (content.includes(0) && !CONTAINER.test(hex(content.subarray(0, 4))) && await isContainer(file)) ? FOREIGN : undefined;
+  if (alg === 'Ed25519' && content.length === HASH_BYTES && file.size !== HASH_BYTES && !textOf(content)) return true;
+  return /^<(\w+:)?SignedInfo/.test(start) || (content.includes(0) && !CONTAINER.test(hex(content.subarray(0, 4))) && isContainer(file));
+}
+
+/**
+ * Tries each format on a request without a subject. A format or value in the request's name restricts the choice.
+ * @param {Blob} file @param {Wanted} wanted @param {Watch} watch
+ */
+async function inAnyFormat(file, wanted, watch) {
+  const named = parseName(wanted.name);
+  let finding;
+  for (const format of named.format ? [named.format] : Object.keys(FORMATS)) {
+    const values = await FORMATS[format].read(wanted);
+    if (!values) continue;
+    const found = await asFileOrHeader(file, format, (part) => compareAs(part, wanted, { format, parameters: { ...values, ...named.parameters } }, watch), watch);
+    if (found.verdict === 'matches' || (found.verdict === 'differs' && found.rebuilt)) return found;
+    // With a digest alone, every format is only a trial, and its reason would mislead.
+    if (named.format || wanted.content) finding ??= found;
+  }
+  return await isOfAnotherTool(file, wanted) ? FOREIGN : finding;
 }
 
 /** @param {Blob} file @param {Bytes} content */
@@ -187,15 +150,14 @@ async function licence(file, content, watch) {
  * @param {Blob} file @param {Wanted} wanted @param {import('./subject.js').Subject} subject @param {Watch} watch @returns {Promise<Finding>}
  */
 async function withSubject(file, wanted, subject, watch) {
-  const found = await asFileOrHeader(file, wanted, subject, watch);
+  const found = await compareAs(file, wanted, subject, watch);
   const named = file.size === subject.size && subject.sha256 === await hashFile(file, 'SHA-256', watch);
   if (found.verdict === 'differs' && named) {
     return { ...found, why: `it has the stated SHA-256, but ${found.why ?? 'the signed bytes were not made from it'}` };
   }
-  if (found.verdict !== 'matches') return await isDocument(file, wanted, watch) ? judged(true, 'raw') : found;
-  if (found.format !== subject.format) return found;
+  if (found.verdict !== 'matches') return found;
   const [own, stated] = [found, subject].map(({ parameters }) => JSON.stringify(Object.entries(parameters).sort()));
-  const holds = own === stated && (named || PARTIAL.includes(found.format));
+  const holds = own === stated && (named || !FORMATS[found.format].coversEveryByte);
   return holds ? { ...found, confirmed: named } : { verdict: 'differs', why: 'it gives the signed bytes, but the request states other details than it has' };
 }
 
@@ -203,23 +165,16 @@ async function withSubject(file, wanted, subject, watch) {
 export async function compareCopy(file, wanted, watch = {}) {
   const { purpose, size, form, content } = wanted;
   const subject = statedFile(wanted);
-  if (subject) return withSubject(file, wanted, subject, watch);
+  if (subject) return asFileOrHeader(file, subject.format, (part) => withSubject(part, wanted, subject, watch), watch);
+  if (wanted.subject) return NO_FILE;
   if (await isDocument(file, wanted, watch)) return judged(true, 'raw');
   if (size < 0) return unknown('it has another digest, but the requester’s tool may have sent the digest of a structure that it made from the file');
   if (content && purpose === 'ssh') return sshCertificate(file, content);
   if (content && purpose === 'licence') return licence(file, content, watch);
   if (content && purpose === 'x509') return unknown('it is no certificate request: choose the CSR');
   const gone = !content && form === 'content' && unknown('the coordinator no longer has the signed bytes');
-  if (!FILE_PURPOSES.includes(purpose) || isKeySignature(wanted)) {
-    return gone || unknown('the request is not made from a file, so judge it by what the sheet shows');
-  }
-  let finding;
-  for (const format of [openPgp, sshSignature, authenticode, cms, jws, jar, minisign, dsse, ofAnotherTool]) {
-    const found = await format(file, wanted, watch);
-    if (found?.verdict === 'matches') return found;
-    finding ??= found;
-  }
-  return finding ?? (gone || DIFFERS);
+  if (!FILE_PURPOSES.includes(purpose) || isKeySignature(wanted)) return gone || NO_FILE;
+  return await inAnyFormat(file, wanted, watch) ?? (gone || DIFFERS);
 }
 
 /**
@@ -237,6 +192,5 @@ export function isNamedAfter({ name, subject }, file) {
 /** Returns true for a request or an entry that is approved only with a matching copy. @param {import('./request.js').BatchEntry} entry */
 export function needsCopy({ content, size, subject }) {
   if (!content && (size < 0 || size > LARGEST_ENCLOSED)) return true;
-  return subject !== undefined && subject.size > LARGEST_ENCLOSED && !['cms', 'jar', 'sshsig'].includes(subject.format) &&
-    !(subject.format === 'minisign' && subject.parameters.part);
+  return subject !== undefined && subject.size > LARGEST_ENCLOSED && (FORMATS[subject.format]?.needsCopyIfLarge(subject.parameters) ?? true);
 }

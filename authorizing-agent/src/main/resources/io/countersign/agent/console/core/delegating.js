@@ -2,11 +2,10 @@
 import { enc, open, seal } from './box.js';
 import { base64, fromBase64, fromHex, hex, random, sha256 } from './bytes.js';
 import { openChannel } from './channel.js';
-import { person, requireAuthority, requireForm, roleOf, verifyCertificate } from './delegation.js';
+import { person, requireAuthority, requireForm, roleOf, signStatement, verifyCertificate } from './delegation.js';
 import { CallFailed, CheckFailed, NotAllowed, allow, check } from './errors.js';
 import { Inbox } from './inbox.js';
 import { signJws } from './jws.js';
-import { statesSeen } from './seen.js';
 
 /** @import {Certificate} from './delegation.js' */
 
@@ -125,11 +124,10 @@ async function authority(me, principal, request) {
  */
 async function atDesk(me, principal, certificate, act, opened, options) {
   const { ring, card } = me;
-  const { id, text, request: { digest, key, notAfter }, chains, content } = opened;
+  const { text, request: { notAfter }, chains, content } = opened;
   const { validFor = notAfter - now(), reason = '', offers = {}, comment, seen } = options;
-  const said = { v: comment ? 2 : 1, agent: card.name, act, principal, certificate, request: id, digest, key, issued: now(), comment };
   const call = {
-    statement: await signJws(card, 'delegate-statement', seen && statesSeen(ring) ? { ...said, v: 3, seen } : said),
+    statement: await signStatement(ring, card, opened, { act, principal, certificate, now: now(), comment, seen }),
     matter: { request: text, content: act === 'approve' && content ? base64(content) : '', chains, offers, validFor, reason },
   };
   /** @type {Error | undefined} */

@@ -2,11 +2,11 @@
 import { equal, hex, isHex, sha256 } from './bytes.js';
 import { allow, check } from './errors.js';
 import { present, readVersioned, writeJson } from './json.js';
-import { parseJws, verifyJws } from './jws.js';
+import { parseJws, signJws, verifyJws } from './jws.js';
 import { requireRemark } from './request.js';
 import { CLOCK_SKEW, cardEnd } from './rights.js';
 import { ADMIN_KEY } from './ring.js';
-import { requireSeen } from './seen.js';
+import { requireSeen, statesSeen } from './seen.js';
 
 /** @import {Request, Signed} from './request.js' */
 /** @import {Ring} from './ring.js' */
@@ -110,6 +110,16 @@ export function requireAuthority(ring, principal, terms, signers, request, now) 
     const managed = named(ring.policy.classes, named(ring.policy.people, name)?.agentClass ?? '');
     allow(!managed || managed.keys.includes(key), 'delegation:key', `${name} is in a class that may not approve for key ${key}`);
   }
+}
+
+/**
+ * Signs the statement of a substitute, or of a role's holder.
+ * @param {Ring} ring @param {import('./jws.js').Card} card @param {Signed} signed
+ * @param {{act: string, principal: string, certificate: string, now: number, comment?: string, seen?: import('./seen.js').Seen}} terms
+ */
+export function signStatement(ring, card, { id, request: { digest, key } }, { act, principal, certificate, now, comment, seen }) {
+  const said = { v: comment ? 2 : 1, agent: card.name, act, principal, certificate, request: id, digest, key, issued: now, comment };
+  return signJws(card, 'delegate-statement', seen && statesSeen(ring) ? { ...said, v: 3, seen } : said);
 }
 
 /**

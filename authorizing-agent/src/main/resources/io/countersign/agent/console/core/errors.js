@@ -38,3 +38,13 @@ export const check = (holds, code, detail) => {
 export const allow = (holds, code, detail) => {
   if (!holds) throw new NotAllowed(code, detail);
 };
+
+/** Runs a reader of untrusted bytes, and gives nothing if they are malformed. @template T @param {() => T | Promise<T>} read */
+export async function ifWellFormed(read) {
+  try {
+    return await read();
+  } catch (error) {
+    if (error instanceof CheckFailed) return undefined;
+    throw error;
+  }
+}

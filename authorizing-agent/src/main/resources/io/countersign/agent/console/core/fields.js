@@ -27,3 +27,15 @@ export const bytesOf = async (blob) => new Uint8Array(await blob.arrayBuffer());
 
 /** @param {Blob} blob */
 export const fieldsOf = async (blob, bigEndian = false) => fieldsIn(await bytesOf(blob), bigEndian);
+
+/** Reads the first strings of SSH's encoding. @param {import('./bytes.js').Bytes} bytes @param {number} count */
+export function sshStrings(bytes, count) {
+  const strings = [];
+  let at = 0;
+  while (strings.length < count && at + 4 <= bytes.length) {
+    const end = at + 4 + new DataView(bytes.buffer, bytes.byteOffset).getUint32(at);
+    if (end > bytes.length) break;
+    strings.push(bytes.subarray(at + 4, (at = end)));
+  }
+  return { strings, rest: bytes.subarray(at) };
+}

@@ -3,6 +3,7 @@ import { base64, base64url, fromBase64, fromBase64url, fromHex, hex, random, sha
 import { hashFile, hashOf } from './digest.js';
 import { check } from './errors.js';
 import { bytesOf } from './fields.js';
+import { FORMATS as TRAITS, GROUPS } from './formats.js';
 import { overview } from './history.js';
 import { writeJson } from './json.js';
 import { signJws } from './jws.js';
@@ -34,10 +35,12 @@ const VALID_SECONDS = 24 * 3600;
 /** Prefers PKCS #1 v1.5 and the shortest hash. @param {Key} key @param {Format} format */
 const algorithmFor = (key, format) => Object.values(key.algorithms).flat().sort().find((one) => format.algorithms.test(one));
 
-/** @param {Key} key */
-export function formatsFor(key) {
+/** Returns the formats that a key's purposes, algorithms and limits allow. @param {import('./ring.js').Ring} ring @param {Key} key */
+export function formatsFor(ring, key) {
+  const group = GROUPS[ring.policy.limits.find((one) => one.name === key.name)?.bounds.format - 1];
   const purposes = key.purpose.split(',');
-  return FORMATS.filter((format) => (purposes.includes('document') || purposes.includes(format.name)) && algorithmFor(key, format));
+  return FORMATS.filter((format) => (purposes.includes('document') || purposes.includes(format.name)) && algorithmFor(key, format))
+    .filter(({ name }) => !group || TRAITS[name].group === group);
 }
 
 /** @param {Request} request */
@@ -50,7 +53,7 @@ export const fileName = (request) => (formatOf(request).suffixed ? request.name.
  * Lists each key that the record lets the person request, with the requester that has the right.
  * @param {Session} session @param {(key: Key) => boolean} [wanted] by default, those that sign files
  */
-export function ownRights({ ring, card }, wanted = (key) => formatsFor(key).length > 0) {
+export function ownRights({ ring, card }, wanted = (key) => formatsFor(ring, key).length > 0) {
   const usable = ring.keys.filter((key) => !key.deleted && key.name !== ADMIN_KEY && wanted(key));
   return ring.policy.requesters
     .filter(({ name }) => requestingCard(ring, name)?.serial === card.serial)

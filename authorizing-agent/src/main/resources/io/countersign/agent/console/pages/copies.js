@@ -1,39 +1,24 @@
 // Compares a request with the approver's own files. They are read in this page; only a CSR is sent to the server.
 import { hex, utf8 } from '../core/bytes.js';
-import { compareCopy, isNamedAfter, needsCopy } from '../core/copy.js';
+import { compareCopy, needsCopy } from '../core/copy.js';
 import { trustedComment } from '../core/derive.js';
-import { fileOf } from '../core/subject.js';
+import { FORMATS } from '../core/formats.js';
 import { fill, h, safeText } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
-import { badge, button, card, copyable, errorNotice, facts, field, notice } from '../ui/parts.js';
+import { button, card, copyable, errorNotice, facts, field, notice } from '../ui/parts.js';
 import { decoded, sentence, warningList } from './document.js';
 
-/** @import {BatchEntry, Request} from '../core/request.js' */
+/** @import {Request} from '../core/request.js' */
 /** @import {Finding, Wanted} from '../core/copy.js' */
-/** @typedef {'none' | 'matches' | 'differs' | 'incomplete'} Match `none` also if a file cannot be compared */
+/** @typedef {'none' | 'matches' | 'typed' | 'differs' | 'incomplete'} Match `none` also if a file cannot be compared; `typed` for a digest */
 /** @typedef {{match: Match, message: Node | null, confirmed?: boolean}} Result `confirmed` as in a finding */
 /** @typedef {(files: File[], watch: import('../core/digest.js').Watch) => Promise<Result>} Compare */
 
 const LARGEST_CSR = 64 << 10;
-/** An RPM's header, or the attributes of Authenticode. */
-const STANDS_FOR_FILE = /^(8eade801|31.*2b060104018237020104)/;
 const ASK_WHY = 'Ask the requester why, before you decide.';
 
-/** The rest of the sentence after a matching file's name, by format. @type {Record<string, string>} */
+/** The rest of the sentence after a matching file's name, for the purposes that have no format. @type {Record<string, string>} */
 const COVERED = {
-  raw: 'has the digest that the requester signed.',
-  openpgp: 'is what this OpenPGP signature covers.',
-  'openpgp-clear': 'is the text that this OpenPGP signature covers, apart from line ends and trailing blanks.',
-  sshsig: 'is what this SSH signature covers.',
-  minisign: 'is what this minisign signature covers.',
-  cms: 'is what this CMS signature covers.',
-  jws: 'is the payload of this JWS, which also covers its header.',
-  jar: 'has the manifest and the entries that this JAR signature covers. It does not cover their dates, empty folders or other signatures.',
-  rpm: 'has the header that this RPM signature covers, and the payload whose digest is in that header.',
-  authenticode: 'is what this Authenticode signature covers, apart from its checksum and other signatures.',
-  dsse: 'is the statement that this DSSE signature covers. The artifacts that it names are not compared.',
-  cosign: 'is the payload that this signature covers. The image that it names is not compared.',
-  sigstore: 'is what this Sigstore signature covers.',
   licence: 'has the SHA-256 that is to be signed.',
   ssh: 'is the public key that this certificate is for, on the terms shown.',
 };
@@ -43,10 +28,10 @@ const NOUNS = { licence: 'package', ssh: 'key' };
 
 /**
  * Makes the card that takes files, whether chosen or dropped anywhere on the page.
- * @param {{compare: Compare, several: boolean, csr: boolean, spoken: Request | null, onMatch: (match: Match, confirmed?: boolean) => void, signal: AbortSignal}} options
+ * @param {{compare: Compare, forget?: () => void, several: boolean, csr: boolean, spoken: Request | null, onMatch: (match: Match, confirmed?: boolean) => void, signal: AbortSignal}} options
  *   `spoken` is a request whose digest may be typed instead
  */
-export function copiesCard({ compare, several, csr, spoken, onMatch, signal }) {
+export function copiesCard({ compare, forget, several, csr, spoken, onMatch, signal }) {
   const result = h('div', { class: 'stack', 'aria-live': 'polite' });
   /** @type {HTMLInputElement} */
   const input = h('input', { type: 'file', class: 'sr-only', multiple: several, onchange: () => take([...(input.files ?? [])]) });
@@ -57,8 +42,11 @@ export function copiesCard({ compare, several, csr, spoken, onMatch, signal }) {
 
   /** @param {Result} outcome */
   function show({ match, message, confirmed }) {
-    const forget = ['differs', 'incomplete'].includes(match) && h('div', {}, button('Forget this comparison', () => show({ match: 'none', message: null })));
-    keepingFocus(() => fill(result, message, forget));
+    const undo = ['differs', 'incomplete'].includes(match) && h('div', {}, button('Forget this comparison', () => {
+      forget?.();
+      show({ match: 'none', message: null });
+    }));
+    keepingFocus(() => fill(result, message, undo));
     onMatch(match, confirmed);
   }
 
@@ -87,8 +75,9 @@ export function copiesCard({ compare, several, csr, spoken, onMatch, signal }) {
   }
   /** @type {HTMLInputElement} */
   const typed = h('input', { class: 'mono', autocomplete: 'off', spellcheck: 'false', oninput: () => spoken && show(compareDigest(typed.value, spoken.digest)) });
-  return card(several ? 'Compare with your copies' : 'Compare with your copy', zone,
+  const element = card(several ? 'Compare with your copies' : 'Compare with your copy', zone,
     spoken && field('Or enter the digest', typed, 'Get it from the requester in person or by phone. Do not copy it from this page.'), result);
+  return { element, show };
 }
 
 /**
@@ -100,7 +89,7 @@ function compareDigest(text, digest) {
   const typed = text.replace(/[\s:]/g, '').toLowerCase();
   if (typed.length < digest.length) return { match: 'none', message: null };
   return typed === digest
-    ? { match: 'matches', message: notice('ok', 'The digest matches', 'You have seen no document, so you rely on whoever gave you the digest.') }
+    ? { match: 'typed', message: notice('ok', 'The digest matches', 'You have seen no document, so you rely on whoever gave you the digest.') }
     : { match: 'differs', message: notice('bad', 'This is not the digest of the request', 'Ask the requester for it again.') };
 }
 
@@ -124,14 +113,16 @@ export function oneCopy(id, wanted, found) {
     }
     const { format, parameters, confirmed } = finding;
     if (format === 'raw') await found(file);
-    const comment = format === 'minisign' && trustedComment(wanted.content);
-    const also = Object.entries(comment ? { 'trusted comment': comment } : confirmed ? {} : parameters);
-    const message = h('div', { class: 'stack' }, notice('ok', `This is the ${noun}`, name, ` ${COVERED[format]}`),
+    const also = [...Object.entries(confirmed ? {} : parameters), ...commentOf(finding, wanted)];
+    const message = h('div', { class: 'stack' }, notice('ok', `This is the ${noun}`, name, ` ${COVERED[format] ?? FORMATS[format].covered}`),
       wanted.subject && !confirmed && notice('warn', 'Your copy does not confirm the stated size and SHA-256', 'The requester’s file may be only a part of yours, or differ in what is not signed.'),
       also.length > 0 && facts(also.map(([label, value]) => [sentence(label), safeText(value)])));
     return { match: 'matches', confirmed, message };
   };
 }
+
+/** Returns the label and text of a signed comment, which no subject states. @param {Finding & {verdict: 'matches'}} finding @param {Wanted} wanted */
+export const commentOf = ({ parameters }, { content }) => (parameters.part ? [['trusted comment', trustedComment(content) ?? '']] : []);
 
 /** Names the next step after a file that cannot be compared. @param {Wanted} wanted */
 function wayOn(wanted) {
@@ -140,7 +131,7 @@ function wayOn(wanted) {
 }
 
 /** @param {string} id @param {'FILE' | 'DIR'} copy */
-const inTerminal = (id, copy) => [h('p', {}, 'An approver with a card can compare in a terminal:'), copyable('command', `countersign approve ${id} --document ${copy}`)];
+export const inTerminal = (id, copy) => [h('p', {}, 'An approver with a card can compare in a terminal:'), copyable('command', `countersign approve ${id} --document ${copy}`)];
 
 /**
  * Returns the CSR in a file, or null. A private key that was chosen by mistake, or shares the file, must not leave the page.
@@ -171,56 +162,5 @@ export function csrCopy(judge, otherwise) {
     }
     const verdict = notice(differences.length ? 'info' : 'ok', 'The certificate is for the key of this CSR', safeText(file.name));
     return { match: 'matches', message: h('div', { class: 'stack' }, verdict, warningList(differences)) };
-  };
-}
-
-/** @type {Record<Finding['verdict'], [string, import('../ui/parts.js').Tone]>} */
-const MARKS = { matches: ['Matches your copy', 'ok'], unknown: ['Cannot be compared', 'info'], differs: ['Differs from your copy', 'bad'] };
-
-/** @param {BatchEntry} entry */
-const isUnseen = (entry) => !entry.content || needsCopy(entry) || ['rpm', 'authenticode'].includes(fileOf(entry).format) ||
-  STANDS_FOR_FILE.test(hex(entry.content));
-
-/**
- * Matches files with entries by name. Several choices add up.
- * @param {string} id
- * @param {(BatchEntry & Wanted)[]} entries
- * @param {HTMLElement[]} marks
- * @returns {Compare}
- */
-export function batchCopies(id, entries, marks) {
-  /** @type {Map<number, Finding>} */
-  const findings = new Map();
-  return async (files, { signal, onProgress }) => {
-    for (const [slot, entry] of entries.entries()) {
-      const watch = { signal, onProgress: (/** @type {number} */ part) => onProgress?.((slot + part) / entries.length) };
-      /** @type {Finding[]} */
-      const found = [];
-      for (const file of files) if (isNamedAfter(entry, file.name)) found.push(await compareCopy(file, entry, watch));
-      const [best] = ['matches', 'differs', 'unknown'].flatMap((verdict) => found.filter((one) => one.verdict === verdict));
-      if (!best) continue;
-      findings.set(slot, best);
-      fill(marks[slot], badge(...MARKS[best.verdict]), ' ', best.verdict === 'matches'
-        ? entry.subject && !best.confirmed && badge('Stated SHA-256 not confirmed', 'warn')
-        : best.why && h('span', { class: 'small' }, safeText(sentence(best.why))));
-      watch.onProgress(1);
-    }
-    /** @param {Finding['verdict']} verdict */
-    const having = (verdict) => entries.filter((_, slot) => findings.get(slot)?.verdict === verdict);
-    /** @param {BatchEntry[]} some */
-    const names = (some, most = 5) =>
-      safeText(some.slice(0, most).map((entry) => fileOf(entry).name).join(', ') + (some.length > most ? ` and ${some.length - most} more` : ''));
-    if (having('differs').length) return { match: 'differs', message: notice('bad', 'Not all copies match', 'These differ: ', names(having('differs'), Infinity)) };
-    const missing = entries.filter((entry, slot) => isUnseen(entry) && !findings.has(slot));
-    const open = having('unknown');
-    const complete = !missing.length && !open.some(isUnseen);
-    const tone = !complete ? 'warn' : having('matches').length && !open.length ? 'ok' : 'info';
-    return {
-      match: !complete ? 'incomplete' : having('matches').length ? 'matches' : 'none',
-      message: notice(tone, `Your copies match ${having('matches').length} of ${entries.length} entries`,
-        missing.length > 0 && h('div', {}, 'Add your copies of ', names(missing)),
-        open.length > 0 && h('div', {}, 'These cannot be compared: ', names(open), !complete && '. Ask the requester to send them one by one.'),
-        open.length > 0 && inTerminal(id, 'DIR')),
-    };
   };
 }

@@ -1,5 +1,7 @@
 // The part of the sheet that approves, refuses and withdraws.
+import { allow } from '../core/errors.js';
 import { LONGEST_REMARK } from '../core/request.js';
+import { statesSeen } from '../core/seen.js';
 import { announce, fill, h, safeText, withoutCodes } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { button, card, dialog, facts, field, notice } from '../ui/parts.js';
@@ -7,9 +9,11 @@ import { jobFacts, noteOf, refusalNotice } from './context.js';
 import { sentence } from './document.js';
 import { approvalEffect, refusalEffect } from './effects.js';
 import { approvedFor, decisionOf, isOver } from './progress.js';
+import { seenNotice } from './seen.js';
 
 /** @import {Inbox, Opened} from '../core/inbox.js' */
 /** @import {RequestView} from '../core/request.js' */
+/** @import {Seen} from '../core/seen.js' */
 
 const LONGEST_REASON = 256;
 const LAPSES = [['When the request expires', ''], ['After 15 minutes', 900], ['After 2 hours', 7200], ['After 1 day', 86400]];
@@ -48,6 +52,8 @@ export function decisionCard({ inbox, opened, headline, acting, warnings, onView
   /** A device lacks the approval, or an unlock answer. */
   let lacking = Object.keys(opened.follows).length + opened.unlocks.length > 0;
   let obstacle = '';
+  /** @type {Seen} */
+  let seen = 'nothing';
   /** @type {string[]} */
   let notes = [];
   let drawn = '';
@@ -69,6 +75,7 @@ export function decisionCard({ inbox, opened, headline, acting, warnings, onView
   function askApproval() {
     const lapse = h('select', {}, LAPSES.map(([label, value]) => h('option', { value }, label)));
     const comment = h('input', { maxlength: LONGEST_REMARK, autocomplete: 'off' });
+    const stated = seen;
     const count = warnings().length;
     const progress = h('progress', { 'aria-label': 'Unlocking', hidden: true });
     return ask({
@@ -76,18 +83,23 @@ export function decisionCard({ inbox, opened, headline, acting, warnings, onView
       confirm: 'Sign the approval',
       body: [
         // With the focus in a field, a second Enter would sign, and a phone's keyboard would cover the text.
-        h('div', { tabindex: -1, autofocus: true }, subject()), noteOf(opened),
+        h('div', { tabindex: -1, autofocus: true }, subject()), seenNotice(stated, statesSeen(inbox.ring)), noteOf(opened),
         facts([['Key', request.key], ['Asked by', request.requester], ...jobFacts(opened.job), you !== 'You' && ['In the name of', approver]]),
         count > 0 && notice('warn', `The sheet has ${count === 1 ? 'a warning' : `${count} warnings`}`),
         outlook,
         field('Comment (optional)', comment, 'Other approvers see it, and it stays in the evidence.'),
         field('Let my approval lapse', lapse, 'You can withdraw it until the devices start to sign.'), progress,
       ],
-      action: () => finish(inbox.approve(opened, {
-        validFor: Number(lapse.value) || undefined,
-        comment: comment.value,
-        onProgress: (value) => Object.assign(progress, { value, hidden: false }),
-      }), 'Approved'),
+      async action() {
+        // A comparison can end, or a file be dropped, while the dialog is open.
+        allow(!obstacle, 'approval:seen', `Close this dialog. ${obstacle}`);
+        await finish(inbox.approve(opened, {
+          validFor: Number(lapse.value) || undefined,
+          comment: comment.value,
+          seen: stated,
+          onProgress: (value) => Object.assign(progress, { value, hidden: false }),
+        }), 'Approved');
+      },
     });
   }
 
@@ -148,8 +160,9 @@ export function decisionCard({ inbox, opened, headline, acting, warnings, onView
       view = next;
       draw();
     },
-    /** @param {string} why the approval must wait, or empty */
-    block(why) {
+    /** @param {Seen} sofar @param {string} why the approval must wait, or empty */
+    reviewed(sofar, why) {
+      seen = sofar;
       obstacle = why;
       draw();
     },

@@ -1,26 +1,27 @@
-// Shows what a request would sign. Text, batches and grants are read in this page; the node describes the other kinds.
+// Shows what a request would sign. Text and grants are read in this page; the node describes the other kinds.
 import { base64url, fromBase64 } from '../core/bytes.js';
 import { readJson } from '../core/json.js';
 import { ADMIN_KEY } from '../core/ring.js';
-import { fileOf, statedFile } from '../core/subject.js';
+import { fileOf } from '../core/subject.js';
 import { dateTime, fill, h, safeText, size } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
-import { badge, button, errorNotice, facts, notice } from '../ui/parts.js';
-import { fileFacts, fileLine } from './file.js';
+import { badge, button, facts, notice } from '../ui/parts.js';
 
 /** @import {Bytes} from '../core/bytes.js' */
-/** @import {BatchEntry, Grant, Signed} from '../core/request.js' */
+/** @import {Grant, Signed} from '../core/request.js' */
 /** @import {Session} from '../core/session.js' */
 /** @typedef {{action: string, text: string, details: string[]}} Change */
 /** @typedef {{type: string, label: string, text: string, detail?: boolean}} Item */
 /**
  * @typedef {{kind: string, title: string, headline: {kind: string, sentence: string}, changes: Change[], items: Item[],
- *   cut: boolean, warnings: string[], attachments?: string[], copyMatches?: boolean}} Review
+ *   cut: boolean, warnings: string[], attachments?: string[], copyMatches?: boolean, shown?: boolean, needed?: import('../core/seen.js').Seen,
+ *   fingerprints?: string[]}} Review
+ *   `shown` is true if it, or all of a plain text, gives the whole meaning of the signed bytes;
+ *   `needed` is the least that an approval must state for the key to count it; `fingerprints` are the key's in OpenPGP
  */
 
 const FIRST_LINES = 40;
 const FIRST_CHARS = 8000;
-const FIRST_ENTRIES = 20;
 const TERMINAL_HINT = / with (--document (DIR|FILE)|inbox REQUEST --output FILE)$/;
 
 /** @type {Record<string, import('../ui/parts.js').Tone>} */
@@ -56,7 +57,7 @@ export function warningList(warnings) {
  * @param {Session} session
  * @param {Signed} signed
  * @param {Bytes | null} content without it, only the headline is of use
- * @param {{full?: boolean, entry?: number, copy?: string}} [options]
+ * @param {{full?: boolean, entry?: number, copy?: string, withKey?: boolean}} [options]
  * @returns {Promise<Review>}
  */
 export async function review(session, { id, text, request }, content, options = {}) {
@@ -99,18 +100,20 @@ async function policyTexts(session, hashes) {
  * @param {Review} described
  * @param {Bytes} content
  * @param {() => Promise<Review>} inFull
+ * @param {() => void} [onShown] called once the whole meaning of the content is on the page
  * @returns {HTMLElement}
  */
-export function reviewed(described, content, inFull) {
+export function reviewed(described, content, inFull, onShown) {
   const text = described.kind === 'text' ? decoded(content) : null;
-  if (text !== null) return preview(text);
+  if (text !== null) return preview(text, described.shown ? onShown : undefined);
+  if (described.shown) onShown?.();
   const details = described.items.filter((item) => item.detail);
   const element = h('div', { class: 'stack' }, changeList(described.changes), itemList(described.items.filter((item) => !item.detail)),
     details.length > 0 && folded('Technical details', itemList(details)),
     described.kind === 'binary' && h('p', { class: 'muted' }, 'It cannot be shown. Download it, or compare it with your own copy.'),
     described.cut && leftOut('Not everything is shown.', async () => {
       const all = await inFull();
-      keepingFocus(() => fill(element, warningList(all.warnings.slice(described.warnings.length)), reviewed(all, content, inFull)));
+      keepingFocus(() => fill(element, warningList(all.warnings.slice(described.warnings.length)), reviewed(all, content, inFull, onShown)));
     }));
   return element;
 }
@@ -161,13 +164,17 @@ export function decoded(content) {
   }
 }
 
-/** @param {string} text */
-export function preview(text) {
+/** @param {string} text @param {() => void} [onShown] called once none of it is left out */
+export function preview(text, onShown) {
   const start = text.slice(0, FIRST_CHARS).split('\n', FIRST_LINES).join('\n');
   const rest = text.slice(start.length).trimEnd().length;
   /** @type {HTMLElement} */
   const element = h('div', { class: 'stack' }, text ? quoted(start) : h('p', { class: 'muted' }, 'The document is empty.'),
-    rest > 0 && leftOut(`${rest.toLocaleString('en')} more characters are not shown.`, () => keepingFocus(() => fill(element, quoted(text)))));
+    rest > 0 && leftOut(`${rest.toLocaleString('en')} more characters are not shown.`, () => {
+      keepingFocus(() => fill(element, quoted(text)));
+      onShown?.();
+    }));
+  if (!rest) onShown?.();
   return element;
 }
 
@@ -178,41 +185,6 @@ export function grantTerms(grant) {
     ['How many', `Up to ${grant.count.toLocaleString('en')} documents`],
     ['From', dateTime(grant.notBefore)], ['Until', dateTime(grant.notAfter)],
   ]);
-}
-
-/**
- * @param {BatchEntry[]} entries
- * @param {(slot: number, full: boolean) => Promise<Review>} describe
- * @returns {{element: HTMLElement, marks: HTMLElement[]}} `marks` take the result of comparing each entry with a file
- */
-export function batchList(entries, describe) {
-  const marks = entries.map(() => h('span'));
-  /** Each description sends the whole batch, so they go one at a time. @type {Promise<unknown>} */
-  let queue = Promise.resolve();
-  /** @type {(entry: BatchEntry, slot: number) => HTMLElement} */
-  const item = ({ name, purpose, size: bytes, alg, digest, content, subject }, slot) => {
-    const file = fileOf({ name, subject });
-    const body = h('div', { class: 'stack' });
-    const details = content && h('details', { open: slot < FIRST_ENTRIES }, h('summary', {}, 'Content'), body);
-    details?.addEventListener('toggle', () => {
-      if (!details.open || !content) return;
-      fill(body, h('p', { class: 'muted' }, 'Reading…'));
-      queue = queue.then(() => describe(slot, false)).then(
-        (described) => fill(body, h('p', {}, safeText(sentence(described.title))), warningList(described.warnings),
-          reviewed(described, content, () => describe(slot, true))),
-        (error) => fill(body, errorNotice(error)));
-    });
-    return h('li', {}, h('div', { class: 'row' }, h('strong', {}, safeText(file.name)), marks[slot]),
-      fileLine(file) || h('div', { class: 'muted small' }, `${purpose} · ${sizeOf(bytes)}`),
-      folded('Details', file.format && fileFacts(file), facts([['Signed digest', h('code', {}, digest)], ['Algorithm', alg]])), details);
-  };
-  const list = h('ol', { class: 'entries' }, entries.slice(0, FIRST_ENTRIES).map(item));
-  const more = entries.length > FIRST_ENTRIES && leftOut(`${entries.length - FIRST_ENTRIES} more entries are not shown.`, () => {
-    list.append(...entries.slice(FIRST_ENTRIES).map((entry, at) => item(entry, at + FIRST_ENTRIES)));
-    keepingFocus(() => more && more.remove());
-  });
-  const stated = entries.some(statedFile) && h('p', { class: 'muted small' }, 'Each file is as the requester states it, until your copy matches.');
-  return { element: h('div', { class: 'stack' }, stated, list, more), marks };
 }
 
 /**

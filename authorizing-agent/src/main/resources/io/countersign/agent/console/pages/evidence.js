@@ -8,13 +8,14 @@ import { card, errorNotice, facts, notice, pageHead, table } from '../ui/parts.j
 import { commentsCard, jobCard, says } from './context.js';
 import { decoded, sentence, sizeOf } from './document.js';
 import { fileCard } from './file.js';
+import { seenFacts } from './seen.js';
 
 const MAX_EVIDENCE = 8 << 20;
 /** A smaller document is sent along, so that the server can check its type. */
 const MAX_CONTENT = 1 << 20;
 
 /**
- * @typedef {{name: string, approvals: {agent: string, via?: {text: string}, comments?: Record<string, string>}[]}} Device
+ * @typedef {{name: string, approvals: {agent: string, seen?: import('../core/seen.js').Seen, via?: {text: string}, comments?: Record<string, string>}[]}} Device
  * @typedef {{good: false, check: string, detail: string} | {good: true, digest: string, size: number,
  *   documentChecked: boolean, signature?: {extension: string, content: string, whole: boolean},
  *   evidence: {file?: import('../core/subject.js').Subject, name: string, key: string, algorithm: string, requester: string,
@@ -41,7 +42,7 @@ export function evidencePage({ session }) {
       const alone = await session.post('/api/evidence', { evidence: text });
       if (!document || !alone.good) return report(alone);
       const finding = await compareInFormat(document, alone);
-      if (finding && !(await isDocument(document, { ...alone, alg: alone.evidence.algorithm }))) return report(alone, finding);
+      if (finding && (finding.verdict !== 'matches' || !(await isDocument(document, { ...alone, alg: alone.evidence.algorithm })))) return report(alone, finding);
       return report(await session.post('/api/evidence', { evidence: text, document: await describe(document) }), finding);
     };
     const shown = await ask().catch(errorNotice);
@@ -92,13 +93,13 @@ async function describe(file) {
 function compareInFormat(copy, { size, digest, evidence: { name, algorithm, file } }) {
   const subject = file?.format && file.sha256 ? file : undefined;
   if (['', 'raw'].includes(fileOf({ name, subject }).format)) return undefined;
-  return compareCopy(copy, { name, purpose: 'document', alg: algorithm, size, digest, subject, form: 'content', content: null, publicKey: '' });
+  return compareCopy(copy, { name, purpose: 'document', alg: algorithm, size, digest, subject, form: 'content', content: null, spki: '', fingerprints: null });
 }
 
 /** @param {Report} found @param {import('../core/copy.js').Finding} [finding] */
 function report(found, finding) {
   if (finding?.verdict === 'differs') return notice('bad', 'This is not the signed document', safeText(sentence(finding.why ?? '')));
-  if (!found.good) return notice('bad', found.check === 'request:digest' ? 'This is not the signed document' : 'The check failed', safeText(found.detail));
+  if (!found.good) return notice('bad', ['request:digest', 'evidence:subject'].includes(found.check) ? 'This is not the signed document' : 'The check failed', safeText(found.detail));
   const { name, key, algorithm, requester, request, record, released, devices, under, note } = found.evidence;
   const comments = new Map(devices.flatMap((device) => device.approvals).flatMap((one) => Object.entries(one.comments ?? {}))
     .map(([author, text]) => [`${author} ${text}`, { author, text }]));
@@ -122,6 +123,13 @@ function report(found, finding) {
   ];
 }
 
-/** @param {Device[]} devices */
-export const signersTable = (devices) => table('Devices that signed', ['Device', 'Approved by'], devices.map((device) =>
-  [device.name, safeText(device.approvals.map(({ agent, via }) => via?.text ?? agent).join('; '))]));
+/** Lists each device's approvers, and what they stated that they saw. @param {Device[]} devices */
+export function signersTable(devices) {
+  /** @param {Device} device */
+  const approvers = ({ approvals }) => approvals.map(({ agent, via, seen }) => ({ name: via?.text ?? agent, seen }));
+  const seen = seenFacts(devices.flatMap(approvers));
+  return [
+    table('Devices that signed', ['Device', 'Approved by'], devices.map((device) => [device.name, safeText(approvers(device).map(({ name }) => name).join('; '))])),
+    seen.some(Boolean) && facts(seen),
+  ];
+}

@@ -3,20 +3,23 @@ import { base64url, fromHex } from '../core/bytes.js';
 import { needsCopy } from '../core/copy.js';
 import { inboxFor, principals } from '../core/delegating.js';
 import { roleOf } from '../core/delegation.js';
+import { spkiOf } from '../core/der.js';
 import { hashOf } from '../core/digest.js';
 import { CallFailed, CheckFailed, NotAllowed } from '../core/errors.js';
 import { nameWarnings } from '../core/names.js';
 import { isOwn, serves } from '../core/rights.js';
+import { seenOf, weakest } from '../core/seen.js';
 import { fileOf, isKeySignature } from '../core/subject.js';
 import { hashWords } from '../core/words.js';
 import { dateTime, fill, h, safeText, time, withoutCodes } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { button, card, empty, errorNotice, facts, icon, notice, pageHead } from '../ui/parts.js';
+import { batchList } from './batch.js';
 import { commentsCard, jobCard, linksCard, noteCard, refusalNotice } from './context.js';
-import { batchCopies, copiesCard, csrCopy, oneCopy } from './copies.js';
+import { copiesCard, csrCopy, oneCopy } from './copies.js';
 import { decisionCard } from './decision.js';
 import {
-  batchList, decoded, downloadLink, folded, grantTerms, headlineOf, lossWarnings, plainHeadline, preview, review, reviewed, sentence, sizeOf, warningList,
+  decoded, downloadLink, folded, grantTerms, headlineOf, lossWarnings, plainHeadline, preview, review, reviewed, sentence, sizeOf, warningList,
 } from './document.js';
 import { fileCard } from './file.js';
 import { staleNotice } from './live.js';
@@ -25,6 +28,8 @@ import { approvals, isOver, refusalsOf, stateBadge } from './progress.js';
 /** @import {Inbox, Opened} from '../core/inbox.js' */
 /** @import {RequestView} from '../core/request.js' */
 /** @import {Ring} from '../core/ring.js' */
+/** @import {Seen} from '../core/seen.js' */
+/** @import {Match} from './copies.js' */
 /** @import {Review} from './document.js' */
 /** @import {Visit} from './routes.js' */
 
@@ -82,17 +87,17 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
   const file = fileOf(request);
   const problem = h('div');
   /** @type {Review | null} */
-  const described = content && await review(session, opened, content).catch((error) => {
+  const described = content && await review(session, opened, content, { withKey: true }).catch((error) => {
     fill(problem, errorNotice(error), h('div', {}, button('Try again', reload))).className = 'stack';
     return null;
   });
-  const headed = described ?? await review(session, opened, null).catch(() => null);
+  const headed = described ?? await review(session, opened, null, { withKey: true }).catch(() => null);
   const headline = headed ? headlineOf(headed) : plainHeadline(opened);
   const warnings = [...(described ? [] : lossWarnings(opened)), ...nameWarnings('the document’s name', file.name), ...(described?.warnings ?? [])];
-  const list = batch && content && batchList(batch, (entry, full) => review(session, opened, content, { entry, full }));
-  const body = h('div', { class: 'stack' }, list?.element ?? (grant && grantTerms(grant)) ?? (content
-    ? described && reviewed(described, content, () => review(session, opened, content, { full: true }))
-    : h('p', { class: 'muted' }, request.form === 'digest' ? 'The requester sent only its digest.' : 'The coordinator no longer has it.')));
+  const key = ring.key(request.key);
+  const keyFacts = { spki: key ? spkiOf(key) : '', fingerprints: headed?.fingerprints ?? [] };
+  const list = batch && content && batchList(opened.id, batch.map((entry) => ({ ...entry, ...keyFacts })),
+    (entry, full) => review(session, opened, content, { entry, full }), (result) => (result && copies ? copies.show(result) : judge()));
 
   const claims = h('div', { class: 'stack' });
   const stale = h('div');
@@ -120,13 +125,28 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
   const warned = h('div');
   const named = h('div');
   const decision = decisionCard({ inbox, opened, headline, acting, warnings: () => unsettled, onView });
-  /** @param {import('./copies.js').Match} match @param {boolean} [confirmed] */
-  const onMatch = (match, confirmed) => {
+  /** @type {Match} */
+  let match = 'none';
+  let shown = Boolean(grant);
+  function judge() {
+    const seen = list ? list.seen() : seenOf(request, match === 'matches', shown);
+    decision.reviewed(seen, obstacle(opened, described, match) || uncounted(request.key, seen, headed?.needed));
+  }
+  function onShown() {
+    shown = true;
+    judge();
+  }
+  /** @param {Match} found @param {boolean} [confirmed] */
+  const onMatch = (found, confirmed) => {
+    match = found;
     fill(named, !batch && fileCard(file, confirmed));
     unsettled = warnings.filter((warning) => match !== 'matches' || literal || !ASKS_FOR_COPY.test(warning));
     fill(warned, warningList(unsettled));
-    decision.block(obstacle(opened, described, match));
+    judge();
   };
+  const body = h('div', { class: 'stack' }, list?.element ?? (grant && grantTerms(grant)) ?? (content
+    ? described && reviewed(described, content, () => review(session, opened, content, { full: true }), onShown)
+    : h('p', { class: 'muted' }, request.form === 'digest' ? 'The requester sent only its digest.' : 'The coordinator no longer has it.')));
   onView(opened.view);
   onMatch('none');
   inbox.watchOne(opened, onView, (error) => {
@@ -156,11 +176,11 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
     return { matches: found.copyMatches === true, differences: found.warnings.filter((one) => !warnings.includes(one)) };
   }
   const csr = content !== null && request.purpose === 'x509';
-  const publicKey = ring.key(request.key)?.modulus ?? '';
-  const single = oneCopy(opened.id, { ...request, content, publicKey }, showCopy);
+  const single = oneCopy(opened.id, { ...request, content, ...keyFacts }, showCopy);
   const aboutKey = (batch ?? [{ ...request, content }]).every((one) => isKeySignature(one) && !needsCopy(one));
-  const copies = !grant && !aboutKey && !['admin', 'unlock', 'unwrap'].includes(request.purpose) && copiesCard({
-    compare: batch && list ? batchCopies(opened.id, batch.map((entry) => ({ ...entry, publicKey })), list.marks) : csr ? csrCopy(judgeCsr, single) : single,
+  /** @type {ReturnType<typeof copiesCard> | null} */
+  const copies = grant || aboutKey || ['admin', 'unlock', 'unwrap'].includes(request.purpose) ? null : copiesCard({
+    compare: list?.compare ?? (csr ? csrCopy(judgeCsr, single) : single), forget: list?.forget,
     several: Boolean(batch), csr, spoken: request.size < 0 ? request : null, onMatch, signal,
   });
   // A file in a format, or a list of files, is judged by its copy more than by the signed bytes.
@@ -171,10 +191,10 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
       'Key ', h('strong', {}, request.key), ' · asked by ', h('strong', {}, request.requester), ` · ${request.notAfter * 1000 > Date.now() ? 'expires' : 'ended'} `, time(request.notAfter)]),
     stale, refusals, warned,
     h('div', { class: 'split sheet' },
-      h('div', { class: 'stack' }, noteCard(opened), named, copyFirst && copies, jobCard(opened.job), linksCard(opened), comments,
+      h('div', { class: 'stack' }, noteCard(opened), named, copyFirst && copies?.element, jobCard(opened.job), linksCard(opened), comments,
         card(null, h('div', { class: 'row between' }, h('h2', {}, safeText(sentence(described?.title ?? 'The document'))),
           content && downloadLink(request.name, content, signal)), problem, body),
-        !copyFirst && copies),
+        !copyFirst && copies?.element),
       h('div', { class: 'stack' }, decision.element,
         h('section', { class: 'card claim stack' }, h('h2', {}, 'The coordinator’s claim'), claims)),
       card('Verified in this page', checks(ring, opened, described), folded('Digest and other signed details', signedFacts(ring, opened)))));
@@ -185,7 +205,7 @@ async function sheet({ session, signal, reload }, inbox, opened, others) {
  * Returns the reason why the approval must wait, or ''.
  * @param {Opened} opened
  * @param {Review | null} described
- * @param {import('./copies.js').Match} match
+ * @param {Match} match
  */
 function obstacle({ content, request, batch }, described, match) {
   if (match === 'differs') return 'You cannot approve while your comparison fails.';
@@ -194,7 +214,13 @@ function obstacle({ content, request, batch }, described, match) {
   if (match !== 'matches' && batch?.some(needsCopy)) return 'To approve, first choose your copies of the documents.';
   if (content && !described) return 'You cannot approve until the document can be shown.';
   if (content && !needsCopy({ ...request, content })) return '';
-  return match === 'matches' ? '' : `To approve, first choose your copy of the document${request.size < 0 ? ' or enter its digest' : ''}.`;
+  return match === 'matches' || match === 'typed' ? '' : `To approve, first choose your copy of the document${request.size < 0 ? ' or enter its digest' : ''}.`;
+}
+
+/** Returns the reason why the key would not count the approval, or ''. @param {string} key @param {Seen} seen @param {Seen} [needed] */
+function uncounted(key, seen, needed = 'nothing') {
+  if (weakest([seen, needed]) === needed) return '';
+  return `Key ${key} counts your approval only if ${needed === 'matched' ? 'you have compared each file. First choose your copy' : 'the sheet shows all of the content'}.`;
 }
 
 /** @type {(me: string, others: string[], current: string, id: string) => HTMLElement | false} */

@@ -43,7 +43,7 @@ function requestForm({ session, signal }, rights, several) {
   const format = h('select', { onchange: offerCertificate });
   const note = h('input', { maxlength: LONGEST_REMARK, autocomplete: 'off' });
   const progress = hashProgress(signal);
-  const formats = () => formatsFor(rights[key.selectedIndex].key);
+  const formats = () => formatsFor(session.ring, rights[key.selectedIndex].key);
 
   function offerFormats() {
     const before = format.value;

@@ -14,6 +14,7 @@ import { fileCard } from './file.js';
 import { live } from './live.js';
 import { approvals, isOver, stateBadge } from './progress.js';
 import { backToRequests } from './requests.js';
+import { seenFacts } from './seen.js';
 
 /** @import {Decision, Ended, Entry, Step} from '../core/history.js' */
 /** @import {RequestView} from '../core/request.js' */
@@ -114,7 +115,8 @@ function decisions(entry) {
   /** @param {Decision[]} all */
   const list = (all) => all.map((one) => (one.text ? says({ author: who(one), text: withoutCodes(one.text) }) : h('div', {}, safeText(who(one)))));
   return facts([
-    ['Approved', entry.approvals.length ? list(entry.approvals) : 'Nobody'], entry.refusals.length > 0 && ['Refused', list(entry.refusals)],
+    ['Approved', entry.approvals.length ? list(entry.approvals) : 'Nobody'], ...seenFacts(entry.approvals.map((one) => ({ ...one, name: who(one) }))),
+    entry.refusals.length > 0 && ['Refused', list(entry.refusals)],
     entry.reason && ['Reason', safeText(withoutCodes(entry.reason))], ['Took', elapsed(entry.ended - entry.accepted)],
   ]);
 }

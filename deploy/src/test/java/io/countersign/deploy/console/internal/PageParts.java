@@ -38,7 +38,7 @@ public final class PageParts {
         Part.json(json -> rendering.history(call(json)), Map.of("before", 1, "limit", 5)),
         "console-review",
         Part.json(
-            json -> rendering.review(call(json)),
+            json -> rendering.review(call(json), new FormatKeys((path, caller) -> json)),
             Map.of(
                 "request",
                 Scene.REQUEST.jws().text(),

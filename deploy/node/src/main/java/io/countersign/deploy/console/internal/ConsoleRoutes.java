@@ -46,7 +46,8 @@ final class ConsoleRoutes {
         WebRoute.post(STORE, STORE_BYTES, node.store()),
         WebRoute.post(HOST, HOST_BYTES, node.host()),
         WebRoute.post(DESK, DESK_BYTES, node.desk()),
-        WebRoute.post("/api/review", rendering.maxBytes(), rendering::review),
+        WebRoute.post(
+            "/api/review", rendering.maxBytes(), call -> rendering.review(call, ca.keys())),
         WebRoute.post(
             "/api/evidence", rendering.maxBytes(), call -> rendering.evidence(call, ca.keys())),
         WebRoute.post("/api/history", SMALL_BYTES, rendering::history),

@@ -2,6 +2,7 @@ package io.countersign.deploy.console.internal;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.WebRoute;
@@ -9,6 +10,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Gives a page's call a key with the OpenPGP fingerprint that every other requester uses. */
@@ -43,6 +45,23 @@ record FormatKeys(CaCalls.Database database) {
       throw new FormatException(
           "the OpenPGP key of %s %s: choose another key, or tell an administrator"
               .formatted(key.name(), lapse.get()));
+    }
+  }
+
+  /**
+   * Returns none if an imported key's certificate cannot be fetched, so that the page neither
+   * confirms nor rules out a copy.
+   */
+  List<String> fingerprints(Ring ring, Ring.KeySet key, WebRoute.Call caller)
+      throws InterruptedException {
+    try {
+      return KeyFacts.of(
+              ring,
+              key,
+              key.record().imported() ? certificate(key.name(), caller) : Optional.empty())
+          .fingerprints();
+    } catch (Refusal unavailable) {
+      return List.of();
     }
   }
 

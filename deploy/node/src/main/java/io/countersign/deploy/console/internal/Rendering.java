@@ -13,6 +13,7 @@ import io.countersign.deploy.review.internal.KeySignatureReview;
 import io.countersign.deploy.review.internal.OwnRecord;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
+import io.countersign.deploy.review.internal.WholeContent;
 import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -52,6 +53,8 @@ record Rendering(VerifiedRecords records, int maxBytes) {
   /**
    * @param attachments the hashes of texts that the page must fetch, and post with a second call
    * @param copyMatches true if the posted copy is a CSR for the certificate's key
+   * @param shown true if the review, or all of a plain text, gives the whole meaning of the bytes
+   * @param fingerprints the key's in OpenPGP, if the page asks for them
    */
   private record Sheet(
       String kind,
@@ -62,7 +65,9 @@ record Rendering(VerifiedRecords records, int maxBytes) {
       List<String> warnings,
       List<String> attachments,
       Headline headline,
-      boolean copyMatches) {}
+      boolean copyMatches,
+      boolean shown,
+      List<String> fingerprints) {}
 
   private record Listing(String ring, long current, List<History.Entry> records) {}
 
@@ -77,7 +82,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
 
   private record Bad(boolean good, String check, String detail) {}
 
-  Reply review(WebRoute.Call call) throws IOException, InterruptedException {
+  Reply review(WebRoute.Call call, FormatKeys keys) throws IOException, InterruptedException {
     Ring current = records.ring(call);
     Posted posted = Posted.of(call.body().read());
     OwnRecord own = records.verify(posted.text("request"), current, call);
@@ -86,7 +91,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
     Optional<Octets> content = posted.optionalBytes("content");
     Review alone =
         content
-            .map(bytes -> review(ring, signed, bytes, posted))
+            .map(bytes -> review(ring, signed, bytes, posted, posted.flag("full")))
             .orElseGet(
                 () ->
                     Review.unseen("not seen")
@@ -105,6 +110,8 @@ record Rendering(VerifiedRecords records, int maxBytes) {
           .ifPresent(text -> texts.put(hash, text));
     }
     Review shown = policies.addTo(document, texts);
+    Optional<Ring.KeySet> key =
+        ring.key(signed.request().key()).filter(any -> posted.flag("withKey"));
     return Reply.json(
         new Sheet(
             shown.kind(),
@@ -115,12 +122,35 @@ record Rendering(VerifiedRecords records, int maxBytes) {
             shown.warnings(),
             policies.hashes(),
             Headline.of(signed.request(), shown),
-            csr.isPresent()));
+            csr.isPresent(),
+            content.isPresent() && isShown(ring, signed, content.get(), posted, shown),
+            key.isPresent() ? keys.fingerprints(ring, key.get(), call) : List.of()));
   }
 
-  private static Review review(Ring ring, SignedRequest signed, Octets content, Posted posted) {
+  /** The page unfolds plain text by itself. It asks again for any other review that is cut. */
+  private static boolean isShown(
+      Ring ring, SignedRequest signed, Octets content, Posted posted, Review given) {
+    Review whole =
+        given.cut() && given.kind().equals("text")
+            ? review(ring, signed, content, posted, /* full= */ true)
+            : given;
+    Optional<Long> slot = posted.count("entry");
+    if (slot.isEmpty() || !Mandate.isMandate(signed.request())) {
+      return WholeContent.isShown(ring, signed.request(), content, whole);
+    }
+    Mandate batch = Mandate.of(signed, content);
+    int at = slot.get().intValue();
+    return ((Batch) batch.terms())
+        .entries()
+        .get(at)
+        .enclosed()
+        .filter(bytes -> WholeContent.isShown(ring, batch.entries().get(at), bytes, whole))
+        .isPresent();
+  }
+
+  private static Review review(
+      Ring ring, SignedRequest signed, Octets content, Posted posted, boolean full) {
     signed.requireContent(content.toByteArray());
-    boolean full = posted.flag("full");
     Optional<Long> slot = posted.count("entry");
     if (slot.isPresent() && Mandate.isMandate(signed.request())) {
       return entry(ring, Mandate.of(signed, content), slot.get(), full);

@@ -216,6 +216,23 @@ class ConsoleTest {
   }
 
   @Test
+  void saysWhetherAllOfTheMeaningCanBeShown() throws Exception {
+    for (var one :
+        Map.of("a line\n".repeat(500), true, "MZ\0", false, "Signature-Version: 1.0\r\n", false)
+            .entrySet()) {
+      byte[] content = TestMandates.content(one.getKey()).toByteArray();
+      String signed =
+          MADE.request(content, request().request().algorithm(), "any", Instant.now()).jws().text();
+      JsonNode review =
+          post(
+              "/api/review",
+              Map.of("request", signed, "content", encoded(content), "withKey", true));
+      assertThat(review.get("shown").asBoolean()).isEqualTo(one.getValue());
+      assertThat(review.get("fingerprints")).hasSize(1);
+    }
+  }
+
+  @Test
   void reviewsOneEntryOfABatch() throws Exception {
     Mandate batch = new TestMandates(MADE, Instant.now()).batch("a", "b");
     String signed = batch.parent().jws().text();

@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,20 @@ class FormatKeysTest {
   void anOlderRingUsesItsRecordOnlyIfTheCoordinatorHasNoCertificate() throws Exception {
     assertThat(key(imported(), "openpgp", failing(Refusal.notFound("none")))).isEqualTo(LISTED);
     assertThatThrownBy(() -> key(imported(), "openpgp", failing(away))).isSameAs(away);
+  }
+
+  @Test
+  void aPageGetsOnlyFingerprintsThatTheRecordOrTheKeyProves() throws Exception {
+    List<String> listed = fingerprints(DEALT, failing(away));
+    assertThat(listed).hasSize(1);
+    assertThat(fingerprints(imported(), certifiedBy(TestRing.MAIN))).hasSize(2).containsAll(listed);
+    assertThat(fingerprints(imported(), certifiedBy(RingRecord.SWA))).isEqualTo(listed);
+    assertThat(fingerprints(imported(), failing(away))).isEmpty();
+  }
+
+  private static List<String> fingerprints(Ring.KeySet key, CaCalls.Database database)
+      throws InterruptedException {
+    return new FormatKeys(database).fingerprints(MADE.ring(), key, CALL);
   }
 
   @Test
