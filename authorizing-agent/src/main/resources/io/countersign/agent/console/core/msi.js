@@ -13,6 +13,9 @@ const [HEADER_BYTES, ENTRY_BYTES, MINI_BYTES, MINI_BELOW] = [512, 128, 64, 4096]
 const [STORAGE, STREAM] = [1, 2];
 const [END_OF_CHAIN, NO_ENTRY] = [0xfffffffe, 0xffffffff];
 const [DEEPEST, LARGEST_TABLE] = [32, 20 << 20];
+/** The marker of a ZIP's last record, and how far from a file's end Java finds it. */
+const [ZIP_END, ZIP_REACH] = [0x06054b50, 66 << 10];
+const PIECE = 1 << 20;
 const INSTALLER = /^8[246]100c0000000000c000000000000046$/;
 /** Names are UTF-16LE as hex, which sorts as Authenticode does. */
 const [SIGNATURE, EXTENDED_SIGNATURE] = ['\x05DigitalSignature', '\x05MsiDigitalSignatureEx'].map((name) => hex(fromLatin1(name.replace(/./g, '$&\0'))));
@@ -27,23 +30,33 @@ function tableOf(blob) {
 }
 
 /**
- * Returns a function that joins the sectors of a chain. No sector is given out twice.
+ * Joins the sectors of chains, and remembers where each went. No sector is given out twice.
  * @param {Blob} sectors @param {number} size of each @param {Fields} table
  */
 function chains(sectors, size, table) {
   const taken = new Uint8Array(Math.ceil(sectors.size / size));
-  return (/** @type {number} */ first) => {
+  const [heads, places] = [new Uint32Array(taken.length), new Uint32Array(taken.length)];
+  /** @param {number} first */
+  function join(first) {
     const runs = [];
-    for (let start = first, at = first, next; at !== END_OF_CHAIN; at = next) {
+    for (let place = 0, start = first, at = first, next; at !== END_OF_CHAIN; at = next) {
       requireIntact(taken[at] === 0, 'a chain of sectors is broken');
       taken[at] = 1;
+      heads[at] = first;
+      places[at] = place++;
       next = table.number(4 * at);
       if (next === at + 1) continue;
       runs.push(sectors.slice(start * size, (at + 1) * size));
       start = next;
     }
     return new Blob(runs);
-  };
+  }
+  /** Returns the first sector of the chain that has a byte, and the byte's offset in that chain. @param {number} offset */
+  function find(offset) {
+    const at = Math.floor(offset / size);
+    return taken[at] ? { first: heads[at], offset: places[at] * size + (offset % size) } : undefined;
+  }
+  return { join, find, last: () => taken.lastIndexOf(1) };
 }
 
 /** The index lists the table's sectors. It starts in the header, and goes on in a chain. @param {Blob} sectors @param {number} size @param {Fields} header */
@@ -51,14 +64,17 @@ async function sectorTable(sectors, size, header) {
   const count = header.number(TABLE_SECTORS);
   requireIntact(count * size <= Math.min(sectors.size, LARGEST_TABLE), 'it lists too many sectors');
   const parts = [];
+  let last = 0;
   for (let index = header, at = INDEX, end = HEADER_BYTES, next = header.number(INDEX_START); parts.length < count; at += 4) {
     if (at === end) {
+      last = Math.max(last, next);
       index = await fieldsOf(partOf(sectors, next * size, size));
       [at, end, next] = [0, size - 4, index.number(size - 4)];
     }
+    last = Math.max(last, index.number(at));
     parts.push(partOf(sectors, index.number(at) * size, size));
   }
-  return fieldsOf(new Blob(parts));
+  return { table: await fieldsOf(new Blob(parts)), last };
 }
 
 /** @param {Blob} file */
@@ -68,7 +84,9 @@ async function openCompound(file) {
   const known = [512, 4096].includes(size) && 2 ** header.number(MINI_SHIFT, 2) === MINI_BYTES && header.number(MINI_LIMIT) === MINI_BELOW;
   requireIntact(known, 'its sectors have an unknown size');
   const sectors = file.slice(size);
-  const chain = chains(sectors, size, await sectorTable(sectors, size, header));
+  const { table, last } = await sectorTable(sectors, size, header);
+  const large = chains(sectors, size, table);
+  const chain = large.join;
   const directory = (await tableOf(chain(header.number(DIRECTORY_START)))).bytes;
   const visited = new Set();
   /** @param {number} index */
@@ -80,19 +98,49 @@ async function openCompound(file) {
   /** With small sectors, the upper half of a size may hold anything. @param {Fields} entry */
   const sizeOf = (entry) => entry.number(SIZE, size === HEADER_BYTES ? 4 : 8);
   const root = entryAt(0);
-  const miniChain = chains(sizeOf(root) ? chain(root.number(START)) : new Blob(), MINI_BYTES, await tableOf(chain(header.number(MINI_TABLE_START))));
+  const mini = chains(sizeOf(root) ? chain(root.number(START)) : new Blob(), MINI_BYTES, await tableOf(chain(header.number(MINI_TABLE_START))));
   /** @param {Fields} entry */
   function dataOf(entry) {
     requireIntact(entry.number(TYPE, 1) === STREAM, 'a stream is malformed');
     const length = sizeOf(entry);
-    return length ? partOf((length < MINI_BELOW ? miniChain : chain)(entry.number(START)), 0, length) : new Blob();
+    return length ? partOf((length < MINI_BELOW ? mini.join : chain)(entry.number(START)), 0, length) : new Blob();
   }
-  return { root, entryAt, dataOf };
+  /** Returns a test for the file's offsets that belong to these streams. @param {Fields[]} streams */
+  function within(streams) {
+    const lengths = new Map(streams.filter(sizeOf).map((entry) => [`${sizeOf(entry) < MINI_BELOW} ${entry.number(START)}`, sizeOf(entry)]));
+    return (/** @type {number} */ offset) => {
+      const outer = large.find(offset - size);
+      if (!outer) return false;
+      const isMini = sizeOf(root) > 0 && outer.first === root.number(START);
+      const found = isMini ? mini.find(outer.offset) : outer;
+      return found !== undefined && found.offset < (lengths.get(`${isMini} ${found.first}`) ?? 0);
+    };
+  }
+  return { root, entryAt, dataOf, within, rest: () => sectors.slice((Math.max(last, large.last()) + 1) * size) };
+}
+
+/** @param {Blob} rest */
+async function requireZeros(rest) {
+  for (let at = 0; at < rest.size; at += PIECE) {
+    requireIntact(!(await bytesOf(rest.slice(at, at + PIECE))).some(Boolean), 'it has data after its last sector');
+  }
+}
+
+/** @param {Blob} file @param {(offset: number) => boolean} isSigned */
+async function requireNoHiddenZip(file, isSigned) {
+  const start = Math.max(0, file.size - ZIP_REACH);
+  const tail = await fieldsOf(file.slice(start));
+  for (let at = 0; at + 4 <= tail.bytes.length; at++) {
+    const harmless = tail.number(at) !== ZIP_END || [0, 1, 2, 3].every((i) => isSigned(start + at + i));
+    requireIntact(harmless, 'it holds a ZIP or JAR in bytes that no signature covers');
+  }
 }
 
 /** @param {Blob} file @returns {Promise<import('./authenticode.js').Binary>} */
 export async function readMsi(file) {
-  const { root, entryAt, dataOf } = await openCompound(file);
+  const { root, entryAt, dataOf, within, rest } = await openCompound(file);
+  /** @type {Fields[]} */
+  const signed = [];
   const classOf = (/** @type {Fields} */ entry) => entry.bytes.subarray(CLASS_ID, CLASS_ID + 16);
 
   /** @param {Fields} storage @param {number} depth @returns {Blob} */
@@ -107,6 +155,9 @@ export async function readMsi(file) {
       const length = entry.number(NAME_LENGTH, 2) - 2;
       const name = hex(entry.bytes.subarray(0, length));
       requireIntact(length > 0 && length < NAME_LENGTH && length % 2 === 0 && !children.has(name), 'a name is malformed or repeated');
+      const isSignature = storage === root && name === SIGNATURE;
+      if (isSignature) requireIntact(entry.number(TYPE, 1) === STREAM, 'its signature is no stream');
+      else if (entry.number(TYPE, 1) === STREAM) signed.push(entry);
       children.set(name, entry.number(TYPE, 1) === STORAGE ? covered(entry, depth + 1) : dataOf(entry));
     }
     if (storage === root) {
@@ -117,5 +168,8 @@ export async function readMsi(file) {
   }
 
   requireIntact(INSTALLER.test(hex(classOf(root))), 'it is no MSI');
-  return { type: 'msi', covered: covered(root, 0) };
+  const all = covered(root, 0);
+  await requireZeros(rest());
+  await requireNoHiddenZip(file, within(signed));
+  return { type: 'msi', covered: all };
 }

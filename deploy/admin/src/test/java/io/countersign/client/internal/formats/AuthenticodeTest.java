@@ -13,6 +13,7 @@ import static io.countersign.client.internal.formats.Signings.prepare;
 import static io.countersign.client.internal.formats.Signings.rejects;
 import static io.countersign.client.internal.formats.Signings.sign;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.client.FileFormat;
 import io.countersign.client.FormatException;
@@ -22,6 +23,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,6 +51,8 @@ class AuthenticodeTest {
   private static final FileFormat FORMAT = certified("authenticode", KEY);
   private static final PublicKey PUBLIC = KEY.key().publicKey();
   private static final List<String> SAMPLES = List.of("boot.efi", "setup.msi");
+
+  private static final byte[] ZIP_END = {'P', 'K', 5, 6};
 
   /** An offset in boot.efi. */
   private static final int FIRST_SECTION_SIZE = 408;
@@ -239,6 +243,48 @@ class AuthenticodeTest {
         FORMAT.verify(input, sign(FORMAT, KEY, input), PUBLIC);
       }
       assertThat(refused).isBetween(1, 149);
+    }
+  }
+
+  @Test
+  void anInstallerTakesNoAppendedDataButZeros() throws IOException {
+    Path input = file(sample("setup.msi"));
+    byte[] signed = Files.readAllBytes(sign(FORMAT, KEY, input));
+    for (int more : List.of(1, 512, 200_000)) {
+      byte[] longer = Arrays.copyOf(signed, signed.length + more);
+      FORMAT.verify(input, file(longer), PUBLIC);
+      longer[longer.length - 1] = 1;
+      Path appended = file(longer);
+      assertThatThrownBy(() -> FORMAT.verify(input, appended, PUBLIC))
+          .hasMessageContaining("data after its last sector");
+      rejects(INPUT, "data after its last sector", () -> prepare(FORMAT, appended));
+    }
+  }
+
+  /** Java opens any file as a JAR that has this marker near its end. */
+  @Test
+  void theEndOfAZipFitsNowhereIntoASignedInstaller() throws IOException {
+    Path input = file(sample("setup.msi"));
+    byte[] signed = Files.readAllBytes(sign(FORMAT, KEY, input));
+    for (int at = 60; at < signed.length; at += 64) {
+      Path hiding = file(ByteBuffer.wrap(signed.clone()).put(at, ZIP_END).array());
+      assertThatThrownBy(() -> FORMAT.verify(input, hiding, PUBLIC), "at %d", at)
+          .isInstanceOf(FormatException.class);
+    }
+  }
+
+  @Test
+  void anInstallerMayHoldAZipInAStream() throws IOException {
+    for (int size : List.of(100, 5000)) {
+      byte[] zip = ByteBuffer.allocate(size).put(size - 22, ZIP_END).array();
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      try (POIFSFileSystem msi =
+          new POIFSFileSystem(new ByteArrayInputStream(sample("setup.msi")))) {
+        msi.createDocument(new ByteArrayInputStream(zip), "library");
+        msi.writeFilesystem(out);
+      }
+      Path input = file(out.toByteArray());
+      FORMAT.verify(input, sign(FORMAT, KEY, input), PUBLIC);
     }
   }
 }

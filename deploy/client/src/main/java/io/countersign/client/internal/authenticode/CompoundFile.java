@@ -55,6 +55,11 @@ final class CompoundFile {
 
   sealed interface Node {}
 
+  /** Receives ranges of the file's bytes. */
+  interface Ranges {
+    void accept(long from, long until) throws IOException;
+  }
+
   record Data(int start, long size) implements Node {}
 
   /** The children's keys are their names in UTF-16LE as hex, which sorts as Authenticode does. */
@@ -91,6 +96,18 @@ final class CompoundFile {
     ByteBuffer miniEntries = readChain(header.getInt(MINI_TABLE_START));
     miniTable = new SectorTable(file, miniEntries, count * sectorBytes / MINI_BYTES);
     root = storage(top, 0);
+    file.copy(offset(table.end()), file.size(), this::requireZeros);
+  }
+
+  /** Free sectors between others are not checked: editing a file leaves old data in those. */
+  private void requireZeros(ByteBuffer rest) {
+    while (rest.hasRemaining()) {
+      if (rest.get() != 0) {
+        throw file.refused(
+            "has data after its last sector, which no signature covers",
+            "get the original file, or build it again");
+      }
+    }
   }
 
   static boolean recognises(byte[] head) {
@@ -129,7 +146,7 @@ final class CompoundFile {
     long size = table.claimChain(first) * sectorBytes;
     file.require(size <= MAX_DIRECTORY_BYTES, "it lists too many streams");
     ByteBuffer all = ByteBuffer.allocate((int) size);
-    copySectors(new Data(first, size), all::put);
+    locateSectors(new Data(first, size), (from, until) -> file.copy(from, until, all::put));
     return all.flip();
   }
 
@@ -188,21 +205,26 @@ final class CompoundFile {
   }
 
   void copy(Data data, Consumer<ByteBuffer> sink) throws IOException {
+    locate(data, (from, until) -> file.copy(from, until, sink));
+  }
+
+  /** Passes on the ranges that hold a stream, in its order. */
+  void locate(Data data, Ranges ranges) throws IOException {
     if (data.size() >= MINI_BELOW) {
-      copySectors(data, sink);
+      locateSectors(data, ranges);
       return;
     }
     int perSector = sectorBytes / MINI_BYTES;
     int mini = data.start();
     for (long left = data.size(); left > 0; left -= MINI_BYTES) {
       long from = offset(miniStore[mini / perSector]) + (long) (mini % perSector) * MINI_BYTES;
-      file.copy(from, from + Math.min(left, MINI_BYTES), sink);
+      ranges.accept(from, from + Math.min(left, MINI_BYTES));
       mini = miniTable.next(mini);
     }
   }
 
-  /** Reads each run of adjacent sectors at once. */
-  private void copySectors(Data data, Consumer<ByteBuffer> sink) throws IOException {
+  /** Makes one range of each run of adjacent sectors. */
+  private void locateSectors(Data data, Ranges ranges) throws IOException {
     int sector = data.start();
     long left = data.size();
     while (left > 0) {
@@ -211,7 +233,7 @@ final class CompoundFile {
         sector++;
       }
       long length = Math.min(left, offset(sector + 1) - from);
-      file.copy(from, from + length, sink);
+      ranges.accept(from, from + length);
       left -= length;
       sector = table.next(sector);
     }

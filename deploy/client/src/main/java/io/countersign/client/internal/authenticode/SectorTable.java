@@ -42,6 +42,11 @@ final class SectorTable {
     return count;
   }
 
+  /** Returns the number of the sector after the last claimed one. */
+  int end() {
+    return claimed.length();
+  }
+
   /** Returns the successor of a claimed sector. */
   int next(int sector) {
     return next.get(sector);
