@@ -1,6 +1,7 @@
 package io.countersign.agent;
 
 import io.countersign.agent.internal.Validator;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.ASN1Enumerated;
@@ -33,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Narrows a machine's policy for ACME keys. Their requester is not trusted, and no person looks at
- * what they sign.
+ * what they sign. A validator's machine approves no certificate of any other key.
  */
 record AcmeGate(ApprovalPolicy inner, Validator validator) implements ApprovalPolicy {
   /**
@@ -41,10 +43,16 @@ record AcmeGate(ApprovalPolicy inner, Validator validator) implements ApprovalPo
    */
   private static final int MAX_CRL_BYTES = LargeContent.MAX_BYTES / 2;
 
+  /** The names that {@code ca acme validator} gives to machines. */
+  private static final Pattern VALIDATING = Pattern.compile(".+-acme-[0-9]+");
+
+  /** The issuing key of {@code up --acme}. */
+  private static final String TRIAL_KEY = "acme";
+
   @Override
   public ApprovalPolicy.Decision decide(VerifiedRequest request) {
     if (Bound.ACME.in(request.ring().policy().limits(request.signed().request().key())).isEmpty()) {
-      return inner.decide(request);
+      return withoutLimit(request);
     }
     return objection(request)
         .<ApprovalPolicy.Decision>map(reason -> new Refuse(reason, /* permanent= */ true))
@@ -54,6 +62,55 @@ record AcmeGate(ApprovalPolicy inner, Validator validator) implements ApprovalPo
   @Override
   public boolean decidesBatchesAndGrants() {
     return inner.decidesBatchesAndGrants();
+  }
+
+  /** The refusal is temporary, because the limit may be set again. */
+  private ApprovalPolicy.Decision withoutLimit(VerifiedRequest request) {
+    ApprovalPolicy.Decision decision = inner.decide(request);
+    if (decision instanceof Approve && issues(request) && mustValidate(request)) {
+      return new Refuse(
+          "this machine is a validator's, and the key lacks the limit acme: set it with 'countersign key limits %s --acme server', or host the machine on a node that does not validate"
+              .formatted(request.signed().request().key()),
+          /* permanent= */ false);
+    }
+    return decision;
+  }
+
+  /** Returns true if the approval can yield a certificate or CRL. */
+  private static boolean issues(VerifiedRequest verified) {
+    SigningRequest request = verified.signed().request();
+    if (verified
+        .ring()
+        .key(request.key())
+        .filter(key -> key.record().purposes().contains("x509"))
+        .isEmpty()) {
+      return false;
+    }
+    List<SigningRequest> covered =
+        RequestKind.of(request) == RequestKind.BATCH
+            ? Mandate.of(verified.signed(), verified.content().orElse(Octets.EMPTY)).entries()
+            : List.of(request);
+    return covered.stream()
+        .map(RequestKind::of)
+        .anyMatch(Set.of(RequestKind.X509, RequestKind.CRL, RequestKind.GRANT)::contains);
+  }
+
+  /** A trial ring's machines, which approve changes of the ring too, also serve its other CAs. */
+  private boolean mustValidate(VerifiedRequest request) {
+    Ring.Agent agent = request.agent();
+    boolean administers =
+        request.ring().agentsOf(agent.device(), RingRecord.SWA).stream()
+                .anyMatch(one -> one.name().equals(agent.name()))
+            && request
+                .ring()
+                .policy()
+                .machine(agent.name())
+                .map(
+                    machine ->
+                        machine.rules().stream().anyMatch(rule -> rule.allowsKey(RingRecord.SWA)))
+                .orElse(true);
+    return (!administers || request.signed().request().key().equals(TRIAL_KEY))
+        && (VALIDATING.matcher(agent.name()).matches() || validator.isSetUp());
   }
 
   private Optional<String> objection(VerifiedRequest verified) {

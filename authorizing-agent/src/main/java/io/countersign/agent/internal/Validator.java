@@ -38,6 +38,11 @@ public interface Validator {
     }
   }
 
+  /** Returns true if the node is set up to validate. */
+  default boolean isSetUp() {
+    return false;
+  }
+
   /** Answers an untrusted question. It may block for some seconds. */
   Finding answer(AcmeTerms terms, Octets question);
 

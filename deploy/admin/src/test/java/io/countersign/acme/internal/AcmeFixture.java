@@ -109,6 +109,11 @@ final class AcmeFixture implements Issuing, AutoCloseable {
     SiteValidator.Site site =
         new SiteValidator.Site() {
           @Override
+          public boolean isSetUp() {
+            return true;
+          }
+
+          @Override
           public void requireReady(NameLimits names) {}
 
           @Override

@@ -54,7 +54,7 @@ public record LimitChange(
 
   private static List<String> labels(String typed) {
     if (typed.equals("all")) {
-      // Without it, machines would approve all that the ACME server asks, so it must be named.
+      // Without it, the ACME server can issue nothing, so it must be named.
       return LABELS.stream().filter(label -> !label.equals(Bound.ACME.label())).toList();
     }
     String label = typed.equals(Bound.NO_CA_TEXT) ? Bound.MAX_PATH_LENGTH.label() : typed;

@@ -30,6 +30,11 @@ public final class ChallengeCheck implements SiteValidator.Site {
   }
 
   @Override
+  public boolean isSetUp() {
+    return !Files.notExists(file);
+  }
+
+  @Override
   public void requireReady(NameLimits names) {
     if (settings().resolver().isEmpty()
         && names.permitted().stream().anyMatch(rule -> rule.type().equals(NameRule.DNS))

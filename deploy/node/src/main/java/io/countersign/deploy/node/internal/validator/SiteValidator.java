@@ -33,6 +33,9 @@ public final class SiteValidator implements Validator {
 
   /** The network as this site sees it. Methods throw {@link AcmeException}. */
   public interface Site {
+    /** Returns true if the site has settings for validating, even wrong ones. */
+    boolean isSetUp();
+
     void requireReady(NameLimits names);
 
     /** Requires that the name answers the challenge. */
@@ -58,6 +61,11 @@ public final class SiteValidator implements Validator {
     this.identity = identity;
     this.site = site;
     this.clock = clock;
+  }
+
+  @Override
+  public boolean isSetUp() {
+    return site.isSetUp();
   }
 
   @Override
