@@ -201,7 +201,10 @@ public final class DsseFormat extends JsonFormat {
       return Optional.empty();
     }
     byte[] statement = Arrays.copyOfRange(signingInput, header.end(), signingInput.length);
-    List<String> lines = new ArrayList<>(List.of("an in-toto statement, for a DSSE envelope"));
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "an in-toto statement, for a DSSE envelope; cosign 3 also takes it as the signature of any image that it lists"));
     try {
       lines.addAll(check(statement));
     } catch (FormatException other) {

@@ -67,6 +67,8 @@ class CosignFormatsTest {
             "DSSEv1 28 application/vnd.in-toto+json " + (statement.length() + 1) + " " + statement);
     assertThat(SigningInputs.describe(bytes).orElseThrow().get(2))
         .matches("artifact sha256:8cfb\\w{60} äpp.artifact");
+    assertThat(SigningInputs.describe(bytes).orElseThrow().get(0))
+        .contains("as the signature of any image");
   }
 
   @Test
