@@ -42,4 +42,7 @@ must cs key refresh main --upgrade-records --wait "$limit"
 says 0 'writes records of version 5' cs ring formats
 signs --evidence
 must cs verify "$file" "$file.sig" --evidence "$file.evidence"
+says 0 'releases before 0.6.0' cs ring upgrade --record-version 6 --wait "$limit"
+says 0 'writes records of version 6' cs ring formats
+signs
 stop_ring
