@@ -94,6 +94,8 @@ final class CaRoutes {
   /** The body of {@code POST /v1/keys/NAME/chain}, and the answer to that and to {@code GET}. */
   record ChainBody(List<Octets> chain) {}
 
+  record FormerChainView(List<Octets> chain, long replaced) {}
+
   record ValidationBody(Octets question) {}
 
   @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -131,6 +133,7 @@ final class CaRoutes {
             () ->
                 onGet(() -> list(request, key.get(), InventoryQuery.of(request.getUri().query())))),
         path("crl", () -> onGet(() -> crl(key.get()))),
+        path("former-chain", () -> onGet(() -> formerChain(request, key.get()))),
         path("revocations", () -> onGet(() -> revocations(key.get()))),
         path("chain", () -> onGet(() -> chain(key.get()))));
   }
@@ -220,6 +223,23 @@ final class CaRoutes {
         database ->
             new ChainBody(
                 database.chain(key).orElseThrow(() -> absent(key, "chain")).certificates()));
+  }
+
+  private CompletionStage<HttpResponse> formerChain(HttpRequest request, Ring.KeySet key) {
+    String back = request.getUri().query().get("back").orElse("1");
+    if (!back.matches("[1-9][0-9]{0,8}")) {
+      throw Problem.badRequest("back must be a number from 1");
+    }
+    return answer(
+        database ->
+            database.formerChains(key).stream()
+                .skip(Long.parseLong(back) - 1)
+                .findFirst()
+                .map(
+                    one ->
+                        new FormerChainView(
+                            one.chain().certificates(), one.replaced().getEpochSecond()))
+                .orElseThrow(() -> absent(key, "such former chain")));
   }
 
   private static Problem absent(Ring.KeySet key, String what) {

@@ -184,6 +184,13 @@ class ApiDescriptionTest {
     calls.put(
         "importChain",
         () -> api.send("/v1/keys/main/chain", api.send("/v1/keys/main/chain", "", "").body(), ""));
+    calls.put(
+        "showFormerChain",
+        () -> {
+          String chain = api.send("/v1/keys/main/chain", "", "").body();
+          api.send("/v1/keys/main/chain", chain.replaceFirst("(?s)\\[(.*)]", "[$1,$1]"), "");
+          return api.send("/v1/keys/main/former-chain", "", "");
+        });
     TestPeople people = new TestPeople(RING);
     TestDelegation delegation = new TestDelegation(people, RING.ring());
     Supplier<String> certificate =

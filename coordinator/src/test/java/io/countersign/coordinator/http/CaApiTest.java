@@ -238,6 +238,10 @@ class CaApiTest {
     assertThat(get("/chain").get("chain")).hasSize(2);
     json(api.send(KEY + "/chain", alone, ""));
     assertThat(get("/chain").get("chain")).hasSize(1);
+    assertThat(get("/former-chain").get("chain")).hasSize(2);
+    assertThat(get("/former-chain?back=2").get("chain")).hasSize(1);
+    assertThat(api.send(KEY + "/former-chain?back=8", "", "").statusCode()).isEqualTo(404);
+    assertThat(api.send(KEY + "/former-chain?back=0", "", "").statusCode()).isEqualTo(400);
     try (Stream<Path> files = Files.list(folder.resolve("log"))) {
       StringBuilder log = new StringBuilder();
       for (Path file : files.filter(f -> !f.endsWith("log.lock")).toList()) {

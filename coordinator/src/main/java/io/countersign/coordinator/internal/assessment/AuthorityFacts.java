@@ -108,6 +108,9 @@ public record AuthorityFacts(
    */
   public record Compared(List<String> ahead, CopyStanding copies) {}
 
+  /** The time for which a replaced chain is reported. */
+  public static final Duration REPLACEMENT_NOTICE = Duration.ofDays(14);
+
   /** A key's settings in the record. */
   public record Terms(
       String key,
@@ -136,8 +139,12 @@ public record AuthorityFacts(
     }
   }
 
-  /** A key's entries in the CA database. */
-  public record Stored(Optional<Chain> chain, Optional<Crl> crl) {}
+  /**
+   * A key's entries in the CA database.
+   *
+   * @param replaced when an import last replaced its chain
+   */
+  public record Stored(Optional<Chain> chain, Optional<Crl> crl, Optional<Instant> replaced) {}
 
   /**
    * A key's certificate with those of its issuers.

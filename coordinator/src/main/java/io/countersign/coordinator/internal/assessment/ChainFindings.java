@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -64,7 +65,27 @@ final class ChainFindings {
   }
 
   static List<Finding> of(List<Authority> authorities, Instant now) {
-    return new ChainFindings(authorities, now).findings();
+    List<Finding> found = new ArrayList<>(new ChainFindings(authorities, now).findings());
+    for (Authority one : authorities) {
+      one.stored()
+          .value()
+          .flatMap(AuthorityFacts.Stored::replaced)
+          .filter(time -> time.plus(AuthorityFacts.REPLACEMENT_NOTICE).isAfter(now))
+          .ifPresent(time -> found.add(replaced(one.key(), time)));
+    }
+    return found;
+  }
+
+  private static Finding replaced(String key, Instant time) {
+    return Finding.of(
+        "ca-chain-replaced",
+        AuthorityFindings.subject(key),
+        State.ADVICE,
+        "its certificate chain was replaced at %s; the entry chain-imported of the coordinator's audit log names the requester"
+            .formatted(time.truncatedTo(ChronoUnit.SECONDS)),
+        Step.byHand(
+            "unless that was intended, revoke that requester, and import the output of 'countersign ca chain --former 1 --key %s'"
+                .formatted(key)));
   }
 
   private List<Finding> findings() {

@@ -76,7 +76,8 @@ public final class AuthoritySurvey {
   private Stored stored(CaDatabase database, Ring.KeySet key) throws IOException {
     return new Stored(
         database.chain(key).map(chain -> AuthorityFacts.Chain.of(chain.certificates(), ring)),
-        database.crl(key).map(crl -> AuthorityFacts.Crl.of(crl.entry().der())));
+        database.crl(key).map(crl -> AuthorityFacts.Crl.of(crl.entry().der())),
+        database.formerChains(key).stream().findFirst().map(FormerChain::replaced));
   }
 
   private static Observed<Compared> ahead(

@@ -336,6 +336,11 @@ public final class CaDatabase {
     return read(folderOf(key), CopiedEntries.CHAIN).map(entry -> KeyChain.decode(entry.der()));
   }
 
+  /** Returns the chains that imports have replaced, the last replaced first. */
+  public List<FormerChain> formerChains(Ring.KeySet key) throws IOException {
+    return FormerChain.all(storage, key);
+  }
+
   public Optional<Crl> crl(Ring.KeySet key) throws IOException {
     return read(folderOf(key), CRL)
         .map(entry -> new Crl(CrlSuccession.number(TbsCrl.ofSigned(entry.der())), entry));

@@ -5,6 +5,7 @@ import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -84,6 +85,9 @@ record CopiedEntries(CaStorage storage, Inventory inventory, CertificateArchive 
 
   synchronized void storeChain(Ring.KeySet key, CaEntry chain, long time) throws IOException {
     Octets encoded = Octets.of(ByteBuffer.allocate(Long.BYTES).putLong(time).array());
+    if (chain.request().equals(CaEntry.NO_REQUEST)) {
+      FormerChain.keep(storage, key, chain.der(), Instant.ofEpochMilli(time));
+    }
     storage.write(key.serial(), CHAIN, chain.encode());
     storage.write(key.serial(), CHAIN_TIME, new CaEntry(CaEntry.NO_REQUEST, encoded).encode());
   }

@@ -33,6 +33,7 @@ class AuthorityFindingsTest {
     Optional<Crl> crl = Optional.of(crl(-1, 29));
     CopyStanding copies = CopyStanding.NONE;
     boolean readable = true;
+    Optional<Instant> replaced = Optional.empty();
     Observed<List<String>> ahead = Observed.of(List.of());
     Optional<Observed<Served>> served = Optional.empty();
     Optional<Observed<Acme>> acme = Optional.empty();
@@ -46,7 +47,7 @@ class AuthorityFindingsTest {
       Optional<CaUrls> urls = served.map(any -> new CaUrls("http://pki.test", name));
       return new Authority(
           new Terms(name, purposes, maxLifetime, urls, acme.isPresent()),
-          readable ? Observed.of(new Stored(chain, crl)) : Observed.unknown("no answer"),
+          readable ? Observed.of(new Stored(chain, crl, replaced)) : Observed.unknown("no answer"),
           Optional.of(
               new Observed<>(
                   ahead.value().map(names -> new AuthorityFacts.Compared(names, copies)),
@@ -294,5 +295,13 @@ class AuthorityFindingsTest {
     Key acme = acme(900, SERVER);
     acme.acme = Optional.of(Observed.of(new Acme(3, 3, 2, Map.of(), List.of(), Optional.empty())));
     only("acme-server-silent, ACME server of acme, unknown", acme);
+  }
+
+  @Test
+  void aReplacedChainIsReportedForTwoWeeks() {
+    root.replaced = Optional.of(day(-13));
+    only("ca-chain-replaced, authority root, advice", root);
+    root.replaced = Optional.of(day(-15));
+    assertThat(found(root)).isEmpty();
   }
 }

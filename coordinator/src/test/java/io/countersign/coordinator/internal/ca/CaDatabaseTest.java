@@ -250,4 +250,16 @@ class CaDatabaseTest {
     assertRefused(crl(2), "ca:crl-order", "serial a");
     assertThat(database.certificate(KEY, BigInteger.ONE)).isPresent();
   }
+
+  @Test
+  void aFloodOfImportsKeepsTheChainThatItReplaced() throws IOException {
+    KeyChain genuine = new KeyChain(List.of(signRoot()));
+    database.replaceChain(KEY, genuine);
+    assertThat(database.formerChains(KEY)).isEmpty();
+    for (int length = 1; length <= 20; length++) {
+      database.replaceChain(KEY, new KeyChain(List.of(Octets.of(new byte[length]))));
+    }
+    open();
+    assertThat(database.formerChains(KEY)).map(FormerChain::chain).hasSize(8).endsWith(genuine);
+  }
 }

@@ -41,7 +41,15 @@ final class CaDatabase {
   }
 
   Optional<Issuer> findIssuer() throws InterruptedException {
-    Optional<JsonNode> answer = get("chain");
+    return issuerAt("chain");
+  }
+
+  Optional<Issuer> formerIssuer(int back) throws InterruptedException {
+    return issuerAt("former-chain?back=" + back);
+  }
+
+  private Optional<Issuer> issuerAt(String resource) throws InterruptedException {
+    Optional<JsonNode> answer = get(resource);
     if (answer.isEmpty()) {
       return Optional.empty();
     }

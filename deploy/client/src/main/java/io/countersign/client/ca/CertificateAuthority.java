@@ -181,6 +181,23 @@ public final class CertificateAuthority implements AutoCloseable {
     return database.issuer().chain();
   }
 
+  /**
+   * Returns a chain that an import replaced.
+   *
+   * @param back 1 for the last replaced, 2 for the one before it, and so on
+   * @throws IllegalArgumentException if the coordinator keeps no such chain
+   */
+  public List<X509Certificate> formerChain(int back) throws InterruptedException {
+    Optional<Issuer> former = back < 1 ? Optional.empty() : database.formerIssuer(back);
+    return former
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "key %s has no former chain %d: they count from 1, once an import has replaced one"
+                        .formatted(key.name(), back)))
+        .chain();
+  }
+
   /** Returns a request, still without names, for another key of this ring. */
   public CertificateRequest requestFor(String otherKey) {
     return CertificateRequest.of(find(ring, otherKey).publicKey());

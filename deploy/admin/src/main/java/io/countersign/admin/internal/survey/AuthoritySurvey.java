@@ -26,6 +26,7 @@ import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.evidence.internal.limits.CaUrls;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -42,6 +43,8 @@ public final class AuthoritySurvey {
   private static final String STORAGE_FAILS = "journal-unwritable";
 
   private record ChainBody(List<Octets> chain) {}
+
+  private record FormerChainBody(long replaced) {}
 
   private record Asked(
       Terms terms,
@@ -179,7 +182,11 @@ public final class AuthoritySurvey {
             .map(
                 json ->
                     Chain.of(Json.readIgnoringUnknown("api", json, ChainBody.class).chain(), ring));
-    return Observed.of(new Stored(chain, withCrl ? crl(key) : Optional.empty()));
+    Optional<Instant> replaced =
+        get(key, "former-chain")
+            .map(json -> Json.readIgnoringUnknown("api", json, FormerChainBody.class))
+            .map(former -> Instant.ofEpochSecond(former.replaced()));
+    return Observed.of(new Stored(chain, withCrl ? crl(key) : Optional.empty(), replaced));
   }
 
   /** Gives a publisher some seconds to notice a new CRL. */

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,11 +37,17 @@ final class CaChainCommand implements Callable<Integer> {
   @Option(names = "--force", description = "Replace an existing file that has different content.")
   private boolean force;
 
+  @Option(
+      names = "--former",
+      paramLabel = "N",
+      description = "Print a chain that an import replaced: 1 for the last, up to 8.")
+  private Optional<Integer> former = Optional.empty();
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     boolean toFile = !output.equals(OutputFile.STANDARD_OUTPUT);
     try (CertificateAuthority ca = options.open()) {
-      List<X509Certificate> chain = ca.chain();
+      List<X509Certificate> chain = former.isPresent() ? ca.formerChain(former.get()) : ca.chain();
       byte[] pem = CertificateText.pem(chain);
       if (toFile || !options.json()) {
         options.output(output, force, List.of()).write(Octets.of(pem));
