@@ -15,22 +15,23 @@ cd "$work/step"
 printf 'version: 0.1\nstorage: {inmemory: {}}\nhttp: {addr: "127.0.0.1:5000"}\n' >"$work/registry.yml"
 docker-registry serve "$work/registry.yml" >"$work/registry.log" 2>&1 &
 registry=$!
-must "$countersign" up --one-process --devices 3 --threshold 2 --bits 2048
-must cs key add ed --type ed25519
-for KEY in ed main; do
+must "$countersign" up --one-process --devices 3 --threshold 2 --bits 2048 --record-version 6
+for TYPE in ed25519 rsa; do
+  APP=app-$TYPE
   rm -f ./*
-  echo "built for $KEY" >app.tar
+  echo "built for $APP" >app.tar
   IMAGE=$(cosign upload blob -f app.tar 127.0.0.1:5000/app 2>/dev/null)
-  says '[1-9]*' 'no signatures' cosign verify --key <(cs key public "$KEY") --insecure-ignore-tlog "$IMAGE"
+  says '[1-9]*' 'no signatures' cosign verify --key <(cs key public main) --insecure-ignore-tlog "$IMAGE"
   follow_page "$root/deploy/docs/recipes/container-image.md"
-  must cs verify app.intoto.dsse.json --public-key key.pem
-  must cs verify image.json image.json.sig --public-key key.pem
+  must cs verify app.intoto.dsse.json --public-key statement.pem
+  must cs verify image.json image.json.sig --public-key image.pem
 done
 
 say "a batch with the largest statement, within the command's own heap"
 jq -c '.predicate.padding = "x" * 16776000' app.intoto >large.intoto
 must "$countersign" sign app.intoto large.intoto --as dsse --evidence --force
 must cs verify large.intoto.dsse.json --evidence large.intoto.dsse.json.evidence
+cs key public main >key.pem
 attested=(cosign verify-blob-attestation --key key.pem --insecure-ignore-tlog --type slsaprovenance1 --signature large.intoto.dsse.json app.tar)
 must "${attested[@]}"
 echo altered >>app.tar
