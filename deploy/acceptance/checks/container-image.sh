@@ -25,6 +25,8 @@ for TYPE in ed25519 rsa; do
   follow_page "$root/deploy/docs/recipes/container-image.md"
   must cs verify app.intoto.dsse.json --public-key statement.pem
   must cs verify image.json image.json.sig --public-key image.pem
+  says '[1-9]*' 'signs only as' cs sign app.intoto --as dsse --key "$APP-image" --force
+  says '[1-9]*' 'signs only as' cs sign image.json --as cosign --key "$APP-statement" --force
 done
 
 say "a batch with the largest statement, within the command's own heap"
