@@ -25,6 +25,9 @@ const MARKS = { matches: ['Matches your copy', 'ok'], unknown: ['Cannot be compa
 /** @param {Row} row */
 const matches = ({ finding }) => finding?.verdict === 'matches';
 
+/** Returns true if the copy is the signed bytes themselves, which may be a key's revocation or the like. @param {Row} row */
+const isLiteral = ({ finding }) => finding?.verdict === 'matches' && (FORMATS[finding.format]?.group === 'raw' || 'attributes' in finding.parameters);
+
 /** @param {Row[]} rows */
 const names = (rows) => safeText(rows.map(({ entry }) => fileOf(entry).name).join(', '));
 
@@ -113,7 +116,7 @@ export function batchList(id, entries, describe, onShown) {
     const unmatched = rows.filter((row) => !matches(row));
     for (const row of rows) fill(row.mark, markOf(row));
     fill(list, [...unmatched, ...rows.filter(matches)].map((row) => row.element));
-    for (const row of unmatched.slice(0, UNFOLDED)) row.unfold();
+    for (const row of [...unmatched.slice(0, UNFOLDED), ...rows.filter(isLiteral)]) row.unfold();
   }
 
   /** Matches files with entries by name. Several choices add up. @type {Compare} */
