@@ -4,7 +4,7 @@ import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import java.util.List;
 
-/** The payload of record 0 in version 3 or 5: the fields of a {@link RingRecord}, and a policy. */
+/** The payload of record 0 from version 3 on: the fields of a {@link RingRecord}, and a policy. */
 @ReadsUpTo(Versions.RECORDS)
 record FirstRecordV3(
     int v,
