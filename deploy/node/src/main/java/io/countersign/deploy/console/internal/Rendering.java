@@ -22,6 +22,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.policy.Comparison;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
@@ -54,6 +55,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
    * @param attachments the hashes of texts that the page must fetch, and post with a second call
    * @param copyMatches true if the posted copy is a CSR for the certificate's key
    * @param shown true if the review, or all of a plain text, gives the whole meaning of the bytes
+   * @param needed the least that an approval must state to have seen, for the key to count it
    * @param fingerprints the key's in OpenPGP, if the page asks for them
    */
   private record Sheet(
@@ -67,6 +69,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
       Headline headline,
       boolean copyMatches,
       boolean shown,
+      String needed,
       List<String> fingerprints) {}
 
   private record Listing(String ring, long current, List<History.Entry> records) {}
@@ -124,6 +127,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
             Headline.of(signed.request(), shown),
             csr.isPresent(),
             content.isPresent() && isShown(ring, signed, content.get(), posted, shown),
+            Comparison.of(ring, signed, content).needed().label(),
             key.isPresent() ? keys.fingerprints(ring, key.get(), call) : List.of()));
   }
 

@@ -228,6 +228,7 @@ class ConsoleTest {
               "/api/review",
               Map.of("request", signed, "content", encoded(content), "withKey", true));
       assertThat(review.get("shown").asBoolean()).isEqualTo(one.getValue());
+      assertThat(review.get("needed").asText()).isEqualTo("nothing");
       assertThat(review.get("fingerprints")).hasSize(1);
     }
   }
