@@ -1,5 +1,7 @@
 package io.countersign.client.internal;
 
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
@@ -53,6 +55,11 @@ public final class Batches {
   /** An approved batch needs no people, so each entry gets at least this long. */
   private static final Duration ENTRY_WAIT = Duration.ofSeconds(15);
 
+  /** The list travels with every entry, and into its evidence, so it encloses little text. */
+  private static final int MOST_TEXT_BYTES = 16 * 1024;
+
+  private static final int OPENPGP_TRAILER_BYTES = 41;
+
   private Batches() {}
 
   /**
@@ -83,7 +90,7 @@ public final class Batches {
       RingAccess access, String key, List<ToBeSigned> items, SigningOptions options) {
     boolean subjects =
         items.stream().anyMatch(item -> item.subject().isPresent()) && access.takesSubjects();
-    byte[] list = list(items, subjects).toByteArray();
+    byte[] list = list(items, subjects, /* texts= */ true).toByteArray();
     if (list.length > Mandate.MAX_BYTES) {
       throw new FormatException("the list of this batch exceeds 1 MiB: sign fewer files at once");
     }
@@ -108,29 +115,45 @@ public final class Batches {
         key, ToBeSigned.of(name, Batch.PURPOSE, items.get(0).algorithm(), list), options);
   }
 
-  /** Leaves the subjects of earlier formats out if the list has no room for them. */
-  private static Octets list(List<ToBeSigned> items, boolean subjects) {
+  /** Leaves the texts, and then the subjects of earlier formats, out if the list has no room for them. */
+  static Octets list(List<ToBeSigned> items, boolean subjects, boolean texts) {
+boolean few = texts && items.stream().filter(Batches::isOpenPgpText).mapToLong(ToBeSigned::size).sum() <= MOST_TEXT_BYTES;
     Octets list;
     try {
       list =
-          Batch.of(items.stream().map(item -> entry(Subjects.asSent(item, subjects))).toList())
+          Batch.of(items.stream().map(item -> entry(Subjects.asSent(item, subjects), few && isOpenPgpText(item))).toList())
               .encode();
     } catch (EvidenceException e) {
       throw new FormatException(String.valueOf(e.getMessage()));
     }
-    if (subjects
-        && list.length() > Mandate.MAX_BYTES
+    if (few && list.length() > Mandate.MAX_BYTES) { return list(items, subjects, /* texts= */ false); }
+if (subjects && list.length() > Mandate.MAX_BYTES
         && items.stream().noneMatch(Subjects::isNeeded)) {
-      return list(items, false);
+      return list(items, /* subjects= */ false, /* texts= */ false);
     }
     return list;
   }
 
-  private static Batch.Entry entry(ToBeSigned item) {
+  /** Returns the list of a pending batch, which an earlier release or ring may have shaped. */
+  static Octets listOfSize(List<ToBeSigned> items, long size) {
+    return Stream.of(true, false).flatMap(subjects -> Stream.of(true, false).map(texts -> list(items, subjects, texts)))
+        .filter(list -> list.length() == size).findFirst().orElse(Octets.EMPTY);
+  }
+
+  /** Returns true for the signing input of a short text, such as a git tag or a list of checksums. */
+  private static boolean isOpenPgpText(ToBeSigned item) {
+    if (item.size() > SHORT_BYTES || !KeyType.of(item.algorithm()).signsDigest() || item.subject().filter(file -> file.parameters().containsKey("fingerprint")).isEmpty()) {
+      return false;
+    }
+    byte[] bytes = item.content().orElse(Octets.EMPTY).toByteArray();
+    return IntStream.range(0, bytes.length - OPENPGP_TRAILER_BYTES).allMatch(at -> bytes[at] != 0);
+  }
+
+  private static Batch.Entry entry(ToBeSigned item, boolean text) {
     // Approvers have no copy of what a signature over a key covers.
     Octets content =
         RequestKind.of(item.purpose()) == RequestKind.DOCUMENT
-                && !item.name().startsWith(KeySignatures.NAME)
+                && !text && !item.name().startsWith(KeySignatures.NAME)
             ? Octets.EMPTY
             : item.content().orElse(Octets.EMPTY);
     return new Batch.Entry(
@@ -171,11 +194,7 @@ public final class Batches {
       throws InterruptedException {
     Mandate mandate;
     try {
-      // The ring may have been upgraded since the batch was made.
-      Octets named = list(items, true);
-      mandate =
-          Mandate.of(
-              parent, named.length() == parent.request().size() ? named : list(items, false));
+mandate = Mandate.of(parent, listOfSize(items, parent.request().size()));
     } catch (EvidenceException e) {
       throw new FormatException(
           FormatException.Kind.CHANGED, "the pending batch is for other files: " + e.getMessage());
