@@ -239,7 +239,8 @@ final class Routes {
     return isPublic(request)
         || (path.size() > 1
             && path.get(0).equals("v1")
-            && FOR_CARDS.contains(path.get(1))
+            && (FOR_CARDS.contains(path.get(1))
+                || String.join("/", path).matches("v1/keys/[^/]+/" + OpenPgpRoutes.PATH))
             && request.getHeader(AgentCalls.HEADER).isPresent());
   }
 

@@ -194,6 +194,11 @@ class ConsoleApiTest {
     json(attach(text));
   }
 
+  @Test
+  void aCardMayAskForAKeysOpenPgpCertificate() throws Exception {
+    assertThat(text(call("ada", "/v1/keys/main/openpgp", ""))).contains("OpenPGP certificate");
+  }
+
   private static HttpResponse<String> attach(Octets content) throws Exception {
     return api.send(
         "/v1/attachments", new String(Json.write(Map.of("content", content)), UTF_8), "");

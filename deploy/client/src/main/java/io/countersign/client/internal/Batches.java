@@ -1,7 +1,5 @@
 package io.countersign.client.internal;
 
-import io.countersign.protocol.evidence.internal.key.KeyType;
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
@@ -12,6 +10,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
@@ -33,6 +32,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Signs several documents with one approval. Each entry's request is derived from the batch's, so
@@ -115,19 +115,33 @@ public final class Batches {
         key, ToBeSigned.of(name, Batch.PURPOSE, items.get(0).algorithm(), list), options);
   }
 
-  /** Leaves the texts, and then the subjects of earlier formats, out if the list has no room for them. */
+  /**
+   * Leaves the texts, and then the subjects of earlier formats, out if the list has no room for
+   * them.
+   */
   static Octets list(List<ToBeSigned> items, boolean subjects, boolean texts) {
-boolean few = texts && items.stream().filter(Batches::isOpenPgpText).mapToLong(ToBeSigned::size).sum() <= MOST_TEXT_BYTES;
+    boolean few =
+        texts
+            && items.stream().filter(Batches::isOpenPgpText).mapToLong(ToBeSigned::size).sum()
+                <= MOST_TEXT_BYTES;
     Octets list;
     try {
       list =
-          Batch.of(items.stream().map(item -> entry(Subjects.asSent(item, subjects), few && isOpenPgpText(item))).toList())
+          Batch.of(
+                  items.stream()
+                      .map(
+                          item ->
+                              entry(Subjects.asSent(item, subjects), few && isOpenPgpText(item)))
+                      .toList())
               .encode();
     } catch (EvidenceException e) {
       throw new FormatException(String.valueOf(e.getMessage()));
     }
-    if (few && list.length() > Mandate.MAX_BYTES) { return list(items, subjects, /* texts= */ false); }
-if (subjects && list.length() > Mandate.MAX_BYTES
+    if (few && list.length() > Mandate.MAX_BYTES) {
+      return list(items, subjects, /* texts= */ false);
+    }
+    if (subjects
+        && list.length() > Mandate.MAX_BYTES
         && items.stream().noneMatch(Subjects::isNeeded)) {
       return list(items, /* subjects= */ false, /* texts= */ false);
     }
@@ -136,13 +150,20 @@ if (subjects && list.length() > Mandate.MAX_BYTES
 
   /** Returns the list of a pending batch, which an earlier release or ring may have shaped. */
   static Octets listOfSize(List<ToBeSigned> items, long size) {
-    return Stream.of(true, false).flatMap(subjects -> Stream.of(true, false).map(texts -> list(items, subjects, texts)))
-        .filter(list -> list.length() == size).findFirst().orElse(Octets.EMPTY);
+    return Stream.of(true, false)
+        .flatMap(subjects -> Stream.of(true, false).map(texts -> list(items, subjects, texts)))
+        .filter(list -> list.length() == size)
+        .findFirst()
+        .orElse(Octets.EMPTY);
   }
 
-  /** Returns true for the signing input of a short text, such as a git tag or a list of checksums. */
+  /**
+   * Returns true for the signing input of a short text, such as a git tag or a list of checksums.
+   */
   private static boolean isOpenPgpText(ToBeSigned item) {
-    if (item.size() > SHORT_BYTES || !KeyType.of(item.algorithm()).signsDigest() || item.subject().filter(file -> file.parameters().containsKey("fingerprint")).isEmpty()) {
+    if (item.size() > SHORT_BYTES
+        || !KeyType.of(item.algorithm()).signsDigest()
+        || item.subject().filter(file -> file.parameters().containsKey("fingerprint")).isEmpty()) {
       return false;
     }
     byte[] bytes = item.content().orElse(Octets.EMPTY).toByteArray();
@@ -153,7 +174,8 @@ if (subjects && list.length() > Mandate.MAX_BYTES
     // Approvers have no copy of what a signature over a key covers.
     Octets content =
         RequestKind.of(item.purpose()) == RequestKind.DOCUMENT
-                && !text && !item.name().startsWith(KeySignatures.NAME)
+                && !text
+                && !item.name().startsWith(KeySignatures.NAME)
             ? Octets.EMPTY
             : item.content().orElse(Octets.EMPTY);
     return new Batch.Entry(
@@ -194,7 +216,7 @@ if (subjects && list.length() > Mandate.MAX_BYTES
       throws InterruptedException {
     Mandate mandate;
     try {
-mandate = Mandate.of(parent, listOfSize(items, parent.request().size()));
+      mandate = Mandate.of(parent, listOfSize(items, parent.request().size()));
     } catch (EvidenceException e) {
       throw new FormatException(
           FormatException.Kind.CHANGED, "the pending batch is for other files: " + e.getMessage());

@@ -178,10 +178,18 @@ public final class Inbox {
     return find(Attachments.PATH + "/" + sha256).map(body -> Attachments.verified(sha256, body));
   }
 
-  /** Returns a key's OpenPGP certificate, unchecked, if the coordinator has one. */
+  /** Returns a key's OpenPGP certificate, unchecked, if the coordinator gives one. */
   public Optional<Octets> openPgpCertificate(String key) throws InterruptedException {
-    return find("/v1/keys/" + key + "/openpgp")
-        .map(body -> read(body, StoredCertificate.class).certificate());
+    try {
+      return find("/v1/keys/" + key + "/openpgp")
+          .map(body -> read(body, StoredCertificate.class).certificate());
+    } catch (ApiException e) {
+      // A coordinator before 0.6.0 takes this call only from a requester.
+      if (e.status() == 400 || e.status() == 401) {
+        return Optional.empty();
+      }
+      throw e;
+    }
   }
 
   private Optional<byte[]> find(String target) throws InterruptedException {

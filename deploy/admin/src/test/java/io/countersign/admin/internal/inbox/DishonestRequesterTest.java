@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.inbox;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -22,6 +23,7 @@ import io.countersign.deploy.review.internal.MandateReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.internal.request.Batch;
+import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestRing;
@@ -34,12 +36,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
+import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
@@ -188,6 +192,19 @@ class DishonestRequesterTest {
       assertThat(json.readTree(in))
           .withFailMessage("renew %s with -Dcountersign.regenerate=true", FROZEN)
           .isEqualTo(json.readTree(json.writeValueAsBytes(now)));
+    }
+  }
+
+  @Test
+  void noGrantCoversARevocation() {
+    for (Octets revocation : DishonestRequester.revocations((RSAPublicKey) RSA.publicKey())) {
+      TestMandates.Draft use = MAKE.use(MAKE.grant(1), "notes");
+      use.content = revocation;
+      assertThatThrownBy(
+              () ->
+                  KeySignatures.requireGrantable(
+                      MADE.ring(), use.request(), Optional.of(revocation)))
+          .hasMessageContaining("no grant covers");
     }
   }
 

@@ -47,7 +47,11 @@ class MandateSheetTest {
             "may sign: document",
             "how many: up to 7 documents",
             "until: 2030-01-02T03:30:00Z");
-    assertThat(review.warnings()).singleElement().asString().contains("will not see the documents");
+    assertThat(review.warnings())
+        .hasSize(2)
+        .first()
+        .asString()
+        .contains("will not see the documents");
   }
 
   @Test
@@ -130,6 +134,15 @@ class MandateSheetTest {
     Mandate batch = MAKE.of(Batch.PURPOSE, Batch.of(entries));
 
     assertThat(BatchCopies.confirm(MADE.ring(), batch, FACTS, folder)).hasSize(4);
+    assertThat(
+            MandateReview.of(
+                    MADE.ring(),
+                    batch,
+                    BatchCopies.confirm(MADE.ring(), batch, FACTS, folder),
+                    false)
+                .body())
+        .filteredOn("  | release"::equals)
+        .hasSize(4);
     Files.writeString(file, "Release");
     assertThatThrownBy(() -> BatchCopies.confirm(MADE.ring(), batch, FACTS, folder))
         .hasMessageContaining("is not the document of entry 1");

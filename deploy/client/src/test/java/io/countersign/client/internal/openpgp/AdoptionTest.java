@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.client.internal.LocalSigner;
 import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.formats.KeyFacts;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.bouncycastle.bcpg.HashAlgorithmTags;
 import org.bouncycastle.openpgp.PGPPublicKey;
@@ -92,5 +95,17 @@ class AdoptionTest {
         new SigningKey("main", KEY.publicKey(), KEY.purposes(), Instant.ofEpochSecond(1));
     assertThatThrownBy(() -> Adoption.of(sample("old"), older))
         .hasMessageContaining("older than the primary");
+  }
+
+  @Test
+  void anApproverTakesASubkeysFingerprintOnlyIfTheKeyHasSignedForIt() throws Exception {
+    Adoption bound = Adoption.of(sample("bound"), KEY);
+    Octets whole = Octets.of(bound.complete(consent(bound, LocalSigner.MAIN)).encoded());
+    KeyFacts imported = KeyFacts.of(KEY.publicKey(), NOW);
+    Map<String, String> stated = Map.of("fingerprint", OpenPgpKey.of(KEY).fingerprint());
+
+    assertThat(imported.with(whole).objection(stated)).isEmpty();
+    assertThat(imported.with(Octets.of(sample("bound"))).objection(stated)).isPresent();
+    assertThat(imported.with(Octets.ofHex("99ffff")).objection(stated)).isPresent();
   }
 }
