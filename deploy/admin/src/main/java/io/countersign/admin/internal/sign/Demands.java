@@ -140,7 +140,8 @@ public final class Demands {
   /** Goes by the subject that the approvers saw. A raw request often has none. */
   private static Optional<String> otherFormat(
       Demand demand, @Nullable FileSubject subject, boolean bare) {
-    if (bare) {
+    // The signature file of cosign is a bare one.
+    if (bare && (subject == null || !subject.format().equals("cosign"))) {
       return subject == null || subject.format().equals(RawSubject.FORMAT)
           ? other(demand, List.of(RawSubject.FORMAT))
           : Optional.of("the signature is raw, and its request names another format");

@@ -12,6 +12,7 @@ import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.client.internal.formats.SubjectCheck;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.EvidenceLimits;
+import io.countersign.deploy.review.internal.EvidenceScope;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -25,6 +26,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.List;
@@ -76,6 +78,25 @@ record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCh
     EvidenceReport report = report(evidence, ring, format.signed(document, verifier.signature()));
     return new FormatEvidence(
         sentence, report, subject(verifier, document, ring, report, Optional.empty()));
+  }
+
+  /** Applies {@link EvidenceScope} where no subject was compared, and returns its caveat. */
+  Optional<String> requireInScope(FormatVerifier verifier, Optional<Path> document)
+      throws IOException {
+    if (subject.isPresent()) {
+      return Optional.empty();
+    }
+    SigningRequest request = report.findings().request();
+    if (document.isPresent() && request.matches(Files.size(document.get()), request.dochash())) {
+      Document read = EvidenceFiles.document(document.get().toString());
+      // Anybody can wrap a raw signature in a sigstore bundle, or in CMS without attributes.
+      if (read.digest(request.algorithm()).equals(request.dochash())) {
+        EvidenceScope.requireOwnBytes(request, EvidenceFiles.subject(read));
+        return EvidenceScope.doubt(request, read.content());
+      }
+    }
+    EvidenceScope.requireFormat(request, verifier);
+    return Optional.empty();
   }
 
   private static Optional<SubjectCheck> subject(

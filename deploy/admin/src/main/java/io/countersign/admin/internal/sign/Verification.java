@@ -19,6 +19,8 @@ import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.review.internal.EvidenceLimits;
+import io.countersign.deploy.review.internal.EvidenceScope;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
@@ -234,7 +236,10 @@ public final class Verification {
         TrustAnchor pin = ring.pin();
         EvidenceFile given = EvidenceFiles.read(evidence);
         FormatEvidence found = FormatEvidence.check(verifier, document, given, pin, parameters);
-        return judged(found.sentence(), given, found.report(), found.subject(), /* bare= */ false);
+        Optional<String> doubt = found.requireInScope(verifier, document);
+        return doubted(
+            judged(found.sentence(), given, found.report(), found.subject(), /* bare= */ false),
+            doubt);
       }
       if (Keyring.verifies(verifier.format()) && hasKeyring()) {
         return withKeyring(verifier, document);
@@ -242,6 +247,8 @@ public final class Verification {
       return new Result(verifier.verify(document, givenKey(), parameters), Optional.empty());
     } catch (FormatException e) {
       return failed(failure(e));
+    } catch (EvidenceException e) {
+      return outOfScope(e);
     } catch (AdminException refused) {
       return failed(refused);
     }
@@ -270,11 +277,34 @@ public final class Verification {
           Optional.ofNullable(request.subject())
               .filter(stated -> stated.format().equals(RawSubject.FORMAT))
               .map(stated -> SubjectCheck.ofRaw(request, stated, digests));
-      return judged(
-          "good " + request.alg() + " signature", given, found, subject, /* bare= */ true);
+      if (subject.isEmpty()) {
+        EvidenceScope.requireOwnBytes(request, document);
+      }
+      return doubted(
+          judged("good " + request.alg() + " signature", given, found, subject, /* bare= */ true),
+          EvidenceScope.doubt(request, read.content()));
+    } catch (EvidenceException e) {
+      return outOfScope(e);
     } catch (AdminException refused) {
       return failed(refused);
     }
+  }
+
+  private static Result outOfScope(EvidenceException e) {
+    return failed(new VerificationException(Kind.ALTERED, "NOT ACCEPTED: " + e.getMessage()));
+  }
+
+  /** Adds a caveat to a good result. A file that may not be the approved one meets no demand. */
+  private Result doubted(Result result, Optional<String> doubt) {
+    if (doubt.isEmpty() || result.failure().isPresent()) {
+      return result;
+    }
+    if (demands.isEmpty()) {
+      return new Result(result.sentence() + "; but " + doubt.get(), result.evidence());
+    }
+    String verdict = "NOT ACCEPTED, although the signature is good: " + doubt.get();
+    return new Result(
+        verdict, result.evidence(), Optional.of(new VerificationException(Kind.UNMET, verdict)));
   }
 
   private Result judged(
@@ -285,7 +315,9 @@ public final class Verification {
       boolean bare) {
     SubjectCheck.Verdict claim =
         subject.map(SubjectCheck::verdict).orElse(SubjectCheck.Verdict.UNKNOWN);
-    if (claim == SubjectCheck.Verdict.FALSE_CLAIM) {
+    if (subject.isPresent()
+        && claim != SubjectCheck.Verdict.CONFIRMED
+        && claim != SubjectCheck.Verdict.SAME_CONTENT) {
       String lie =
           "NOT ACCEPTED, although the signature is good: the request described this file falsely to its approvers (%s). Tell the key's owners"
               .formatted(subject.orElseThrow().detail());

@@ -393,7 +393,7 @@ public final class DishonestRequester {
     return text(out.toByteArray());
   }
 
-  private static X509Certificate certificate(PublicKey key) {
+  public static X509Certificate certificate(PublicKey key) {
     X500Name name = new X500Name("CN=Signer");
     try {
       return new JcaX509CertificateConverter()

@@ -5,6 +5,7 @@ import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.deploy.review.internal.Change;
 import io.countersign.deploy.review.internal.CsrComparison;
 import io.countersign.deploy.review.internal.EvidenceLimits;
+import io.countersign.deploy.review.internal.EvidenceScope;
 import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.deploy.review.internal.Headline;
@@ -39,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -203,6 +205,9 @@ record Rendering(VerifiedRecords records, int maxBytes) {
         report = EvidenceCheck.reportUnder(file, then, subject, signature);
         EvidenceLimits.require(then, report, document.flatMap(one -> one.optionalBytes("content")));
       }
+      document.ifPresent(one -> EvidenceScope.requireOwnBytes(asked, subject(one)));
+      Optional<String> doubt =
+          EvidenceScope.doubt(asked, document.flatMap(one -> one.optionalBytes("content")));
       Optional<EvidenceSignature> released =
           posted.flag("withSignature")
               ? EvidenceSignature.of(
@@ -213,8 +218,8 @@ record Rendering(VerifiedRecords records, int maxBytes) {
               true,
               asked.digest(),
               asked.size(),
-              document.isPresent(),
-              EvidenceText.lines(report),
+              document.isPresent() && doubt.isEmpty(),
+              Stream.concat(EvidenceText.lines(report).stream(), doubt.stream()).toList(),
               EvidenceView.of(report),
               released.orElse(null)));
     } catch (EvidenceException e) {
