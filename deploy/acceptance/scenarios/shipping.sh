@@ -14,6 +14,7 @@ steps=(
   upkeep
   windows
   hooks
+  dishonest
   rebuilders
   limited
 )
