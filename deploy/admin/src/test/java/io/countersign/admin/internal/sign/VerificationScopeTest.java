@@ -12,6 +12,7 @@ import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.Formats;
 import io.countersign.client.internal.rpm.RpmPackage;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.record.TrustAnchor;
@@ -93,6 +94,28 @@ class VerificationScopeTest {
     assertThat(verify(attach("rpm", rpm, value), Path.of(""))).startsWith("good RPM");
     value = sign(signing("rpm", rpm).prepare().toBeSigned());
     assertThat(verify(header, attach("openpgp", header, value))).contains("only for widget.rpm");
+  }
+
+  @Test
+  void aSubjectThatStatesTheHashOfTheSignedBytesDoesNotVouchForThem() throws IOException {
+    Path input = Files.writeString(folder.resolve("input"), "text");
+    Prepared clear = signing("openpgp-clear", input).prepare();
+    ToBeSigned bytes = clear.toBeSigned();
+    Octets value =
+        sign(
+            bytes.withSubject(
+                new FileSubject(
+                    "input",
+                    bytes.size(),
+                    bytes.digest().hex(),
+                    "openpgp-clear",
+                    bytes.subject().orElseThrow().parameters())));
+
+    assertThat(
+            verify(
+                Files.write(input, clear.content()),
+                Files.write(folder.resolve("bare"), value.toByteArray())))
+        .contains("evidence:subject");
   }
 
   @Test

@@ -34,13 +34,14 @@ public final class EvidenceScope {
     boolean named =
         stated == null
             ? List.of("", "sigstore").contains(format(request))
-            : stated.size() == document.size()
+            : signsOwnBytes(stated)
+                && stated.size() == document.size()
                 && stated
                     .sha256()
                     .equals(
                         document.digest().apply(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256).hex());
     if (!named) {
-      throw outside(request, "your file is another one");
+      throw outside(request, "your file or its format is another");
     }
   }
 
@@ -89,6 +90,14 @@ public final class EvidenceScope {
         || Formats.all().stream()
             .anyMatch(
                 format -> !(format instanceof CosignFormat) && format.describe(bytes).isPresent());
+  }
+
+  /**
+   * In other formats, a copy can match although the subject states the hash of the signed bytes.
+   */
+  private static boolean signsOwnBytes(FileSubject stated) {
+    return List.of("raw", "sigstore", "cosign").contains(stated.format())
+        || (stated.format().equals("cms") && stated.parameters().containsKey("attributes"));
   }
 
   private static String format(SigningRequest request) {
