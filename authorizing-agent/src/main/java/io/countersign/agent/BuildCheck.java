@@ -14,9 +14,10 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The files of a request that a machine must find among its site's builds.
+ * Checks, before a rebuilder approves, that each file of the request matches its site's build.
+ * Other machines have no files to check.
  *
- * @param comment what its approval then states; empty unless these files are all that is signed
+ * @param comment the comment for the approval; empty unless these files are all that is signed
  */
 record BuildCheck(
     ApprovalPolicy.VerifiedRequest verified, List<Builds.Wanted> files, String comment) {
@@ -24,7 +25,7 @@ record BuildCheck(
 
   static BuildCheck of(ApprovalPolicy.VerifiedRequest verified) {
     Ring.Agent agent = verified.agent();
-    if (!Rebuilders.isOne(
+    if (!Rebuilders.isRebuilder(
         verified.ring().policy(), agent.name(), verified.signed().request().key())) {
       return new BuildCheck(verified, List.of(), "");
     }
@@ -49,7 +50,8 @@ record BuildCheck(
   }
 
   /**
-   * Says why the machine waits. Not even a difference is final: the builder may still be writing.
+   * Returns why the machine cannot approve yet; empty if all files match. Even a difference is not
+   * final, because the builder may still be writing.
    */
   Optional<Refusal> objection(Builds builds) {
     if (files.isEmpty()) {
@@ -80,7 +82,10 @@ record BuildCheck(
     return comment.isEmpty() ? Seen.NOTHING : Seen.MATCHED;
   }
 
-  /** Waiting for a builder is routine, and stays out of the audit log. */
+  /**
+   * Returns true if an objection belongs in the audit log. A difference does; waiting for a builder
+   * is routine.
+   */
   static boolean isLogged(Refusal objection) {
     return objection.check().equals(Rebuilders.DIFFERS);
   }

@@ -7,10 +7,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** The files that the builder of an approvers' node's own site has left. Thread-safe. */
+/** Compares a request's files with those that this node's own site has built. Thread-safe. */
 @FunctionalInterface
 public interface Builds {
-  /** Those of a node without a builder. */
+  /** Reports every build as missing, for a node without a builder. */
   Builds NONE = question -> new Finding(State.MISSING, "its node has no builder");
 
   /** A request or an entry of a batch, with the bytes that it encloses. */
@@ -35,6 +35,9 @@ public interface Builds {
   /** The answer for all files of a question. */
   record Finding(State state, String detail) {}
 
-  /** Never blocks: the caller repeats a question whose answer is {@link State#COMPARING}. */
+  /**
+   * Returns the result of comparing the files. Never blocks: the caller repeats a question whose
+   * answer is {@link State#COMPARING}.
+   */
   Finding look(Question question);
 }

@@ -180,8 +180,8 @@ final class Widening {
     return is.size() > was.size()
         || !is.equals(was.subList(0, is.size()))
         || (!is.isEmpty()
-            && Rebuilders.isOne(before.policy(), machine, key)
-            && !Rebuilders.isOne(after.policy(), machine, key));
+            && Rebuilders.isRebuilder(before.policy(), machine, key)
+            && !Rebuilders.isRebuilder(after.policy(), machine, key));
   }
 
   /** Returns a machine's rules for the key, without their other keys. */

@@ -20,7 +20,8 @@ final class Outvoted {
     return agents.stream()
         .anyMatch(
             one ->
-                Rebuilders.isOne(step.ring().policy(), one.name(), step.resolved().key().name()));
+                Rebuilders.isRebuilder(
+                    step.ring().policy(), one.name(), step.resolved().key().name()));
   }
 
   /**

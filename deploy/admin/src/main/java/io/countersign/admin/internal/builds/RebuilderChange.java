@@ -135,7 +135,7 @@ public record RebuilderChange(String key, List<Offered> offers, boolean keepPeop
    * @param enrolment empty for a machine that the ring has
    */
   private AccessPolicy withRebuilderRule(AccessPolicy policy, String name, String enrolment) {
-    if (Rebuilders.isOne(policy, name, key)) {
+    if (Rebuilders.isRebuilder(policy, name, key)) {
       return policy;
     }
     AccessPolicy.Machine machine =

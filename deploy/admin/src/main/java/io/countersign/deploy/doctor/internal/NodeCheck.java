@@ -118,7 +118,7 @@ final class NodeCheck {
                 one ->
                     !one.revoked()
                         && one.keys().stream()
-                            .anyMatch(key -> Rebuilders.isOne(policy, one.name(), key)));
+                            .anyMatch(key -> Rebuilders.isRebuilder(policy, one.name(), key)));
     try {
       if (needed) {
         parts.add(Diagnoses.good("builds", "it looks in " + RebuilderFile.builds(folder.path())));

@@ -147,7 +147,8 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
   }
 
   /**
-   * An unsigned PE file only grows at its end. Any other gets a blank signature in a trial copy.
+   * Checks that a signature can be embedded, by writing a blank one into a trial copy. An unsigned
+   * PE file needs no copy, because it only grows at its end.
    */
   @Override
   public void rehearse(Path input, FormatOptions options, Path folder) throws IOException {

@@ -25,7 +25,10 @@ public record Terms(
   /** The parameter for the key's OpenPGP fingerprint. */
   public static final String FINGERPRINT = "fingerprint";
 
-  /** The format makes no bytes under these terms, so a file is neither confirmed nor ruled out. */
+  /**
+   * Thrown if the format can make no bytes under these terms. A file is then neither confirmed nor
+   * ruled out.
+   */
   public static final class Unusable extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -37,7 +37,10 @@ public record SubjectCheck(
   public enum Verdict {
     /** The signed bytes, the parameters, the size and the SHA-256 are all the file's. */
     CONFIRMED,
-    /** As that, but for the size or SHA-256, in a format that leaves parts of a file unsigned. */
+    /**
+     * The signed bytes and parameters are the file's, but the size or SHA-256 differs, in a format
+     * that leaves parts of a file unsigned.
+     */
     SAME_CONTENT,
     /** It is another file, or a damaged one. */
     DIFFERS,

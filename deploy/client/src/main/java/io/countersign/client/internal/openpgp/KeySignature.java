@@ -33,7 +33,10 @@ public final class KeySignature {
   /** The start of its request's name. */
   public static final String NAME = KeySignatures.NAME;
 
-  /** The format of the subject that shows approvers what an Ed25519 key signs the hash of. */
+  /**
+   * The format of the subject that carries the hashed packets, because an Ed25519 key signs only
+   * their hash.
+   */
   public static final String FORMAT = KeySignatures.FORMAT;
 
   private static final String PACKETS = "packets";
@@ -59,7 +62,10 @@ public final class KeySignature {
     this.hashed = Arrays.concatenate(over, trailer.bytes(more));
   }
 
-  /** Returns a signing subkey's consent to its primary key. It is always the same bytes. */
+  /**
+   * Returns the back-signature by which a signing subkey accepts its primary key. The bytes to sign
+   * are the same each time.
+   */
   public static KeySignature back(
       PublicKeyPacket primary, SigningKey subkey, SignatureAlgorithm algorithm) throws IOException {
     if (subkey.created().isBefore(primary.getTime().toInstant())) {
@@ -86,6 +92,9 @@ public final class KeySignature {
   }
 
   /**
+   * Returns the bytes for the ring to sign. For an Ed25519 key, the subject carries the hashed
+   * packets.
+   *
    * @param what a few words for lists. Approvers' sheets go by the bytes
    */
   public ToBeSigned toBeSigned(String what) {

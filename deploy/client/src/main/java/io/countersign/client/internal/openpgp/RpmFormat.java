@@ -40,7 +40,10 @@ public final class RpmFormat extends DocumentSignature {
     return "rpm";
   }
 
-  /** Tools take a source package by the end of its name. */
+  /**
+   * Returns the signed copy's name. It keeps an ending such as {@code .src.rpm}, by which tools
+   * recognise a source package.
+   */
   @Override
   public String output(String input) {
     return SignatureFormat.signedCopy(input)
@@ -166,7 +169,10 @@ public final class RpmFormat extends DocumentSignature {
             signed.fields().label(), verifier.verify(found, out -> out.write(signed.header())));
   }
 
-  /** Also knows a header that rpmsign passes to {@code sign --as openpgp}. */
+  /**
+   * Describes a signature of an RPM header, also one that rpmsign passes to {@code sign --as
+   * openpgp}.
+   */
   @Override
   public Optional<List<String>> describe(byte[] signingInput) {
     return ownTrailer(signingInput)

@@ -70,7 +70,7 @@ public final class CosignFormat extends JsonFormat {
     out.write(Base64.getEncoder().encode(signature.toByteArray()));
   }
 
-  /** Nothing tells it from any other plain signature. */
+  /** Returns false, because nothing distinguishes this format from another plain signature. */
   @Override
   public boolean recognises(byte[] head) {
     return false;

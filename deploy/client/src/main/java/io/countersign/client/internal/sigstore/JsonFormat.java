@@ -149,7 +149,8 @@ abstract class JsonFormat implements SignatureFormat, RebuiltInput {
   }
 
   /**
-   * Returns a field. Go's parser would also take its name in another case, and see another value.
+   * Returns a field, and refuses its name in another letter case. Go's parser would accept that
+   * spelling, and so could see another value.
    */
   JsonNode field(JsonNode object, String name) {
     object
@@ -182,7 +183,10 @@ abstract class JsonFormat implements SignatureFormat, RebuiltInput {
     return new FormatException("the input is not " + expected + ": " + why);
   }
 
-  /** Neither format names its algorithm. */
+  /**
+   * Pairs each signature with the message. The algorithm is inferred from the signature's length,
+   * because neither format names it.
+   */
   static List<RebuiltInput.Signed> signedBy(byte[] message, List<Octets> values) {
     Map<SignatureAlgorithm, ToBeSigned> inputs = new EnumMap<>(SignatureAlgorithm.class);
     return values.stream()

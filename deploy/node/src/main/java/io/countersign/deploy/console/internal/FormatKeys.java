@@ -13,13 +13,18 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/** Gives a page's call a key with the OpenPGP fingerprint that every other requester uses. */
+/**
+ * Looks up the key with which the console signs in a format. An imported key takes its creation
+ * time from its OpenPGP certificate, so that it has the same fingerprint as for other requesters.
+ */
 record FormatKeys(CaCalls.Database database) {
   private static final int NOT_FOUND = 404;
 
   private record Stored(Octets certificate) {}
 
   /**
+   * Returns the key as the format needs it.
+   *
    * @throws FormatException if the key's certificate is needed, and is missing or not its own
    * @throws Refusal if the coordinator cannot be asked for it
    */
@@ -31,6 +36,8 @@ record FormatKeys(CaCalls.Database database) {
   }
 
   /**
+   * Checks that an OpenPGP key is neither expired nor revoked. Does nothing for other formats.
+   *
    * @throws FormatException if OpenPGP verifiers would reject a signature of that time
    */
   void requireInForce(SigningKey key, String format, Instant time, WebRoute.Call caller)

@@ -46,7 +46,10 @@ final class OtherTools {
         || (text.indexOf('\0') >= 0 && !isContainer(bytes) && isContainer(copy));
   }
 
-  /** An Ed25519 key takes no digest, so a tool that hashes first sends the hash as the message. */
+  /**
+   * Returns true if the content may be another tool's hash of the copy. An Ed25519 key takes no
+   * digest, so a tool that hashes first sends the hash as the message.
+   */
   static boolean mayHaveHashed(SignatureAlgorithm algorithm, byte[] content, Path copy)
       throws IOException {
     return algorithm == SignatureAlgorithm.ED25519

@@ -20,7 +20,9 @@ public final class RebuildCover {
     Roster roster = Roster.of(content);
     List<RingRecord.AgentEntry> able = roster.able(name);
     List<RingRecord.AgentEntry> others =
-        able.stream().filter(one -> !Rebuilders.isOne(content.policy(), one.name(), name)).toList();
+        able.stream()
+            .filter(one -> !Rebuilders.isRebuilder(content.policy(), one.name(), name))
+            .toList();
     if (others.size() == able.size() || content.key(name).isEmpty()) {
       return Optional.empty();
     }

@@ -200,7 +200,7 @@ public record Quorum(
           "approval:rule", " is a machine, and validates each certificate of an ACME key itself");
     }
     if (RequestKind.of(request) == RequestKind.GRANT
-        && Rebuilders.isOne(policy, agent.name(), request.key())) {
+        && Rebuilders.isRebuilder(policy, agent.name(), request.key())) {
       return objection("approval:rule", " approves only what its site has built, and so no grant");
     }
     Optional<AccessPolicy.Machine> machine = policy.machine(agent.name());

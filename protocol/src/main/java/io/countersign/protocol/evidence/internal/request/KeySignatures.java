@@ -19,7 +19,10 @@ public final class KeySignatures {
   /** The start of such a request's name. */
   public static final String NAME = "OpenPGP key signature: ";
 
-  /** The format of the subject that shows approvers what an Ed25519 key signs the hash of. */
+  /**
+   * The format of the subject that carries the hashed packets, because an Ed25519 key signs only
+   * their hash.
+   */
   public static final String FORMAT = "openpgp-key";
 
   private static final int LOWEST_TYPE = 0x10;
@@ -39,15 +42,15 @@ public final class KeySignatures {
   private KeySignatures() {}
 
   /**
-   * Returns true if the bytes are one, or the request says so. A key's first certification counts
-   * as an ordinary document.
+   * Returns true if signing the bytes would make a key signature, or the request declares one. A
+   * key's first certification counts as an ordinary document.
    */
   public static boolean isOne(Ring ring, SigningRequest request, Optional<Octets> content) {
     return (isDeclared(request) || content.flatMap(KeySignatures::over).isPresent())
         && content.flatMap(bytes -> FirstCertification.behind(ring, request, bytes)).isEmpty();
   }
 
-  /** Returns true if the request's name or subject says that it is for one. */
+  /** Returns true if the request's name or subject declares a key signature. */
   public static boolean isDeclared(SigningRequest request) {
     FileSubject subject = request.subject();
     return request.name().startsWith(NAME)
@@ -55,18 +58,26 @@ public final class KeySignatures {
         || (subject != null && subject.format().equals(FORMAT));
   }
 
-  /** Returns true for one that poses as a file, or has a version that no sheet can explain. */
+  /**
+   * Returns true for a key signature that poses as a file, or has a version that no sheet can
+   * explain.
+   */
   public static boolean isHidden(SigningRequest request, Octets content) {
     return over(content).filter(form -> form.version() != 4 || !isDeclared(request)).isPresent();
   }
 
-  /** Returns true if the key signs hashes, behind which its devices cannot recognize one. */
+  /**
+   * Returns true if the key signs bare hashes, in which its devices cannot recognize a key
+   * signature.
+   */
   public static boolean canPassUnseen(KeyRecord key) {
     return key.signsAnything() || !KeyType.of(key).signsDigest();
   }
 
   /**
-   * @throws EvidenceException {@code mandate:purpose} if this use of a grant is one
+   * Refuses a key signature under a grant.
+   *
+   * @throws EvidenceException {@code mandate:purpose}
    */
   public static void requireGrantable(Ring ring, SigningRequest use, Optional<Octets> content) {
     if (isOne(ring, use, content)) {
@@ -104,7 +115,10 @@ public final class KeySignatures {
     return type >= LOWEST_TYPE ? Optional.of(new Form(version, type)) : Optional.empty();
   }
 
-  /** Any five bytes can be such a trailer, so the key packet before them decides. */
+  /**
+   * Recognizes a version 3 key signature. Any five bytes can be its trailer, so the bytes must also
+   * begin with a key packet.
+   */
   private static Optional<Form> ofVersion3(ByteBuffer hashed) {
     int end = hashed.limit() - VERSION_3_BYTES;
     return end > 0 && VERSION_3_TYPES.contains((int) hashed.get(end)) && startsWithKey(hashed, end)

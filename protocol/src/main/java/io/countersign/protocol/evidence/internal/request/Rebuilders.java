@@ -43,7 +43,7 @@ public final class Rebuilders {
    * for the key. One such rule covers the whole key, because a requester could otherwise select a
    * laxer rule by the file's name.
    */
-  public static boolean isOne(AccessPolicy policy, String approver, String key) {
+  public static boolean isRebuilder(AccessPolicy policy, String approver, String key) {
     return policy.machine(approver).stream()
         .flatMap(machine -> machine.rules().stream())
         .anyMatch(rule -> rule.rebuilt() && rule.allowsKey(key));

@@ -39,7 +39,10 @@ public final class BuildFolder {
   private static final int MAX_KNOWN = 10_000;
   private static final Finding MATCH = new Finding(State.MATCHES, "");
 
-  /** A reproducible build fixes a file's modification time, so that shows no change. */
+  /**
+   * The attributes that reveal a changed file. The modification time would not, because a
+   * reproducible build fixes it.
+   */
   private static final String STAMP = "unix:ino,size,ctime";
 
   /** The published OpenPGP keys, which prove the fingerprints of imported keys. */
@@ -48,7 +51,10 @@ public final class BuildFolder {
   private record Compared(
       Octets request, int slot, KeyFacts key, Path file, Map<String, Object> stamp) {}
 
-  /** A waiting request is asked about every few seconds, and its files may have gigabytes. */
+  /**
+   * Caches results, because a waiting request is checked every few seconds and its files may have
+   * gigabytes.
+   */
   private final Map<Compared, Finding> known = new LinkedHashMap<>(16, 0.75f, true);
 
   private final Path node;
@@ -57,7 +63,10 @@ public final class BuildFolder {
     this.node = node;
   }
 
-  /** Reports a file that differs before one that is missing. */
+  /**
+   * Compares all files of a request with the builds. A file that differs is reported before one
+   * that is missing.
+   */
   public Finding compare(Builds.Question question) {
     try {
       List<String> names = question.files().stream().map(one -> fileName(one.request())).toList();
@@ -135,7 +144,7 @@ public final class BuildFolder {
           ? differs(file, "it does not have the request's digest")
           : unknown(file, "the request does not say how its bytes were made from the file");
     }
-    // Rules match the request's name.
+    // Machines' rules match the request's name, so that must be the file's name.
     String prefix = subject.parameters().equals(Prepared.COMMENT_PART) ? "trusted comment of " : "";
     if (!List.of(prefix + subject.name(), prefix + DetachedSignatures.shortName(file))
         .contains(NamedFile.plain(request.name()))) {
@@ -173,7 +182,10 @@ public final class BuildFolder {
         State.DIFFERS, "its site's build of %s differs: %s".formatted(file.getFileName(), how));
   }
 
-  /** The requester chose the names, so none is used as a path. Links are not followed. */
+  /**
+   * Walks the directory for regular files with these names, without following links. The requester
+   * chose the names, so none is used as a path.
+   */
   private static Map<String, List<Path>> find(Path builds, Set<String> names, List<Path> closed)
       throws IOException {
     Map<String, List<Path>> found = new HashMap<>();
@@ -195,7 +207,10 @@ public final class BuildFolder {
             return FileVisitResult.CONTINUE;
           }
 
-          /** The builder may have just removed it. */
+          /**
+           * Skips an unreadable entry, which the builder may have just removed, and notes denied
+           * access.
+           */
           @Override
           public FileVisitResult visitFileFailed(Path file, IOException failure) {
             if (failure instanceof AccessDeniedException && !file.endsWith("lost+found")) {
