@@ -59,7 +59,12 @@ function chains(sectors, size, table) {
   return { join, find, last: () => taken.lastIndexOf(1) };
 }
 
-/** The index lists the table's sectors. It starts in the header, and goes on in a chain. @param {Blob} sectors @param {number} size @param {Fields} header */
+/**
+ * Reads the allocation table. The index of its sectors starts in the header, and goes on in a chain.
+ * @param {Blob} sectors
+ * @param {number} size
+ * @param {Fields} header
+ */
 async function sectorTable(sectors, size, header) {
   const count = header.number(TABLE_SECTORS);
   requireIntact(count * size <= Math.min(sectors.size, LARGEST_TABLE), 'it lists too many sectors');
@@ -95,7 +100,10 @@ async function openCompound(file) {
     visited.add(index);
     return fieldsIn(directory.subarray(index * ENTRY_BYTES, (index + 1) * ENTRY_BYTES));
   }
-  /** With small sectors, the upper half of a size may hold anything. @param {Fields} entry */
+  /**
+   * Returns an entry's size. With small sectors, the field's upper half may hold anything.
+   * @param {Fields} entry
+   */
   const sizeOf = (entry) => entry.number(SIZE, size === HEADER_BYTES ? 4 : 8);
   const root = entryAt(0);
   const mini = chains(sizeOf(root) ? chain(root.number(START)) : new Blob(), MINI_BYTES, await tableOf(chain(header.number(MINI_TABLE_START))));

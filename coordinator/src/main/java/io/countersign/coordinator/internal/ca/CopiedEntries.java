@@ -11,7 +11,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** The entries of a CA database that devices keep copies of, by the names of {@link CopyLine}. */
+/**
+ * Reads and restores the CA database's certificates and chains under the names that the devices'
+ * copies use: see {@link CopyLine}.
+ */
 record CopiedEntries(CaStorage storage, Inventory inventory, CertificateArchive archive) {
   static final String CHAIN = "chain";
 
@@ -42,7 +45,7 @@ record CopiedEntries(CaStorage storage, Inventory inventory, CertificateArchive 
         || storage.read(folder, CopyLine.entryOf(name)).isPresent();
   }
 
-  /** Returns empty for an entry that is gone or damaged. */
+  /** Returns a stored certificate as a line for devices; empty if the entry is gone or damaged. */
   Optional<CopyLine> certificate(Ring.KeySet key, String name) throws IOException {
     Optional<byte[]> stored =
         storage.read(Inventory.folderOf(key, CopyLine.typeOf(name)), CopyLine.entryOf(name));

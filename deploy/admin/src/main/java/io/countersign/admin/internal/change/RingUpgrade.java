@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Gives a ring the protections of a new one.
+ * Runs {@code ring upgrade}: gives requesters their safe settings, and moves the ring to a newer
+ * record version.
  *
  * @param operator the person who controls the requester of that name
  * @param bindsKeys true to bind CI tokens to their job's key where the issuer allows
@@ -26,8 +27,8 @@ public record RingUpgrade(Optional<String> operator, boolean bindsKeys) {
   private static final String REASON = "it upgrades the ring";
 
   /**
-   * The record that moves the version may change nothing else. Settings go first, so that the ring
-   * is advised to upgrade until all is done.
+   * Requests any new settings, and then the version, because the record that moves the version may
+   * change nothing else. In this order, {@code status} advises the upgrade until both are done.
    */
   public ChangeResult apply(RingUpdater updater, ChosenVersion target)
       throws IOException, InterruptedException {

@@ -62,7 +62,10 @@ final class CompoundFile {
 
   record Data(int start, long size) implements Node {}
 
-  /** The children's keys are their names in UTF-16LE as hex, which sorts as Authenticode does. */
+  /**
+   * A directory in the container. Its children are keyed by their UTF-16LE names as hex, which
+   * sorts as Authenticode does.
+   */
   record Storage(Octets classId, NavigableMap<String, Node> children) implements Node {}
 
   private final FileBytes file;
@@ -118,7 +121,10 @@ final class CompoundFile {
     return root;
   }
 
-  /** The index lists the table's sectors. It starts in the header, and goes on in a chain. */
+  /**
+   * Reads the allocation table. The index of its sectors starts in the header, and goes on in a
+   * chain.
+   */
   private SectorTable readTable(ByteBuffer header) throws IOException {
     long size = Integer.toUnsignedLong(header.getInt(TABLE_SECTORS)) * sectorBytes;
     file.require(size <= Math.min(file.size(), MAX_TABLE_BYTES), "it lists too many sectors");
@@ -198,7 +204,10 @@ final class CompoundFile {
     return data;
   }
 
-  /** With small sectors, the upper half of a size may hold anything. */
+  /**
+   * Returns an entry's first sector and size. With small sectors, the size's upper half may hold
+   * anything.
+   */
   private Data data(ByteBuffer entry) {
     long size = entry.getLong(SIZE);
     return new Data(entry.getInt(START), sectorBytes == HEADER_BYTES ? size & 0xffff_ffffL : size);

@@ -8,7 +8,10 @@ import io.countersign.protocol.evidence.Role;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The effects of losing a person's or a requester's machine, in a ring of {@code ring init}. */
+/**
+ * Writes the lines in which {@code ring init} explains what the loss of a card or of a requester's
+ * machine would mean.
+ */
 public final class PeopleRisks {
   private static final int QUORUM = 2;
 
