@@ -5,13 +5,13 @@ for name in app lib; do echo "the $name" >dist/$name.tar; done
 for format in sshsig openpgp; do must cs sign dist/app.tar --as $format -o mixed.$format --wait "$limit"; done
 soon '[0-9]*' 'key main has signed as .*openpgp and .*sshsig' cs status
 
-says 3 'record-version 6' cs key add early --format openpgp
+says 3 'record-version 6' cs key add early --as openpgp
 finished ring upgrade --record-version 6 --yes
 cat >keys.conf <<END
 version = 2, ring = local, lead = amber
 keys = [ { name = strict, purpose = document, type = ed25519, threshold = 2, quorum = 2, agents = [ pia, ravi ] } ]
 END
-must cs key add keys.conf --format openpgp --compare always --wait "$limit"
+must cs key add keys.conf --as openpgp --compare always --wait "$limit"
 says 3 "'app.tar' is asked for as sshsig, and the key signs only as openpgp" cs sign dist/*.tar --key strict --as sshsig -o refused/ --wait 0
 says 3 'takes no grant' cs request grant --key strict --count 1 --valid-for 1h --wait 0
 

@@ -71,7 +71,7 @@ final class MixedFormats {
             String.join(", ", clauses)
                 + ", so a request in one format could obtain a signature in another",
             Step.byHand(
-                "give each group its own key, with --format of 'key add' or 'key limits'"
+                "give each group its own key, with --as of 'key add' or 'key limits'"
                     + (Feature.KEY_FORMATS.in(ring.formatVersion())
                         ? ""
                         : ", after 'ring upgrade --record-version 6'"))));

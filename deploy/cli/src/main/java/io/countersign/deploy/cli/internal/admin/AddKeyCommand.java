@@ -23,6 +23,7 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.internal.record.RingSites;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +59,7 @@ final class AddKeyCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "FILE",
       description =
-          "A description of the keys, or the transcript of a finished ceremony. The key's name with --type, --purpose, --format or --import, or on a machine without nodes.")
+          "A description of the keys, or the transcript of a finished ceremony. The key's name with --type, --purpose, --as or --import, or on a machine without nodes.")
   private Path file = Path.of("");
 
   @Option(
@@ -192,7 +193,11 @@ final class AddKeyCommand implements Callable<Integer> {
   private void dealt(Path transcript) {
     List<String> words =
         new ArrayList<>(List.of("countersign", "key", "add", transcript.toString()));
-    files.typed().forEach((bound, value) -> words.addAll(List.of("--" + bound.label(), value)));
+    files
+        .typed()
+        .forEach(
+            (bound, value) ->
+                words.addAll(List.of(bound == Bound.FORMAT ? "--as" : "--compare", value)));
     permit.forEach(rule -> words.addAll(List.of("--permit", rule)));
     Console.say(
         "the devices have their shares. If this command stops before the keys are added, resume"

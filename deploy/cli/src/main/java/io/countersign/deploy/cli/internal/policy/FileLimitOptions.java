@@ -9,10 +9,10 @@ import picocli.CommandLine.Option;
 /** The options that limit a key to one group of formats. */
 public final class FileLimitOptions {
   @Option(
-      names = "--format",
+      names = "--as",
       paramLabel = "GROUP",
       description =
-          "Sign only one group of formats: openpgp (with rpm), sshsig, cms (with jar and authenticode), dsse, jws, minisign or raw (with sigstore and cosign). Needs record version 6.")
+          "Set the limit format: sign only one group of formats: openpgp (with rpm), sshsig, cms (with jar and authenticode), dsse, jws, minisign or raw (with sigstore and cosign). Needs record version 6.")
   private Optional<String> format = Optional.empty();
 
   @Option(

@@ -50,7 +50,7 @@ public final class LimitsCommand implements Callable<Integer> {
           "The only names that certificates may have: dns:DOMAIN, email:DOMAIN, email:ADDRESS,"
               + " upn:DOMAIN, upn:NAME, uri:DOMAIN, ip:RANGE, subject:ATTRIBUTES or ssh-user:NAME. Repeat it; it"
               + " replaces the list. With url:URL, certificates name that address of 'serve ca'."
-              + " With --format: namespace:NAME for sshsig, or fingerprint:HEX for an imported OpenPGP key.")
+              + " With --as: namespace:NAME for sshsig, or fingerprint:HEX for an imported OpenPGP key.")
   private List<String> permit = new ArrayList<>();
 
   @Option(
@@ -116,7 +116,8 @@ public final class LimitsCommand implements Callable<Integer> {
       names = "--clear",
       paramLabel = "LIMIT",
       split = ",",
-      description = "Remove limits, named as their options without the dashes, or 'all'.")
+      description =
+          "Remove limits, named as their options without the dashes ('format' for --as), or 'all'.")
   private List<String> clear = new ArrayList<>();
 
   @Override
