@@ -83,8 +83,11 @@ public final class OwnStatements {
         name + " is not a signature over an OpenPGP key");
   }
 
-  /** Attributes or binary names would have room for a file that some verifier accepts. */
-  private static boolean isOwnCsr(Ring.KeySet key, Octets content) {
+  /**
+   * Returns true for a CSR with only this key and a short name. Attributes or binary names would
+   * have room for a file that some verifier accepts.
+   */
+  public static boolean isOwnCsr(Ring.KeySet key, Octets content) {
     if (ContentKind.of(content.toByteArray()) != ContentKind.CSR) {
       return false;
     }

@@ -34,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Reviews certificates, CRLs and the other ASN.1 contents as their fields. */
 final class Asn1Review {
+  /** Begins the title of a review that stops at a field which it cannot read. */
+  static final String MALFORMED = "malformed content of kind ";
+
   private static final List<String> STATUSES = List.of("good", "revoked", "unknown");
 
   /** The fields that every TSTInfo begins with (RFC 3161, section 2.4.2). */
@@ -64,7 +67,7 @@ final class Asn1Review {
       }
     } catch (IOException | RuntimeException | StackOverflowError e) {
       // Bouncy Castle reports a wrong structure with many unchecked types, and recurses.
-      title = "malformed content of kind " + kind.purpose();
+      title = MALFORMED + kind.purpose();
       page.warn("not all of its fields can be read: inspect it with inbox REQUEST --output FILE");
     }
     return page.finish(kind.purpose(), title, List.of());

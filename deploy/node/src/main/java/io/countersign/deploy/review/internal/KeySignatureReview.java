@@ -72,10 +72,20 @@ public final class KeySignatureReview {
             : KeySignature.behind(request);
     Optional<KeyStatement> said = hashed.map(Octets::toByteArray).flatMap(KeyStatement::of);
     if (said.isPresent()) {
+      if (!said.get().unusual().isEmpty()) {
+        page.detail("all subpackets", subpackets(hashed.orElseThrow()));
+      }
       return Optional.of(describe(ring, request.key(), said.get(), page));
     }
     unshown(request).forEach(page::warn);
     return hashed.flatMap(KeySignatures::over).map(form -> unreadable(form, page));
+  }
+
+  /** Returns the subpackets in hex. Six bytes of the trailer precede them, and six follow. */
+  private static String subpackets(Octets hashed) {
+    int end = hashed.length() - 6;
+    int length = hashed.asBuffer().getInt(end + 2) - 6;
+    return hashed.hex().substring(2 * (end - length), 2 * end);
   }
 
   private static Review unreadable(KeySignatures.Form form, Page page) {
@@ -179,7 +189,7 @@ public final class KeySignatureReview {
     }
     if (!said.unusual().isEmpty()) {
       page.warn(
-          "it has subpackets that are not shown, of the types %s: they may let another key revoke this one, grant trust, or end the signature early"
+          "it has subpackets that are shown only in hex, of the types %s: they may let another key revoke this one, grant trust, or end the signature early"
               .formatted(said.unusual()));
     }
   }

@@ -1,13 +1,15 @@
 package io.countersign.deploy.review.internal;
 
+import io.countersign.client.internal.format.FormatText;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.formats.SigningInputs;
-import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.client.internal.openpgp.OpenPgpFormat;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.request.FirstCertification;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.policy.OwnStatements;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -32,7 +34,7 @@ public final class WholeContent {
    * @param review of the content, as the approver gets it. For a batch, ask about each entry
    */
   public static boolean isShown(Ring ring, SigningRequest request, Octets content, Review review) {
-    if (review.cut()) {
+    if (review.cut() || review.title().startsWith(Asn1Review.MALFORMED)) {
       return false;
     }
     RequestKind kind = RequestKind.of(request);
@@ -40,9 +42,16 @@ public final class WholeContent {
     return switch (review.kind()) {
       case "text" ->
           !mayBeHash(request, bytes)
+              && hasOneReading(bytes)
               && !OF_HASHES.matcher(new String(bytes, StandardCharsets.ISO_8859_1)).find();
-      case "signing-input", "jws" -> isKeySignature(review) || showsFile(ring, request, content);
+      case "signing-input", "jws" ->
+          isKeySignature(ring, request, content, review) || showsFile(ring, request, content);
       case "record", "consent", "key-revision" -> kind == RequestKind.ADMIN;
+      case "csr" ->
+          kind == RequestKind.CSR
+              || ring.key(request.key())
+                  .filter(key -> OwnStatements.isOwnCsr(key, content))
+                  .isPresent();
       default ->
           kind != RequestKind.CMS
               && kind != RequestKind.BATCH
@@ -54,8 +63,15 @@ public final class WholeContent {
     return !KeyType.of(request.algorithm()).signsDigest() && HASH_BYTES.contains(bytes.length);
   }
 
-  private static boolean isKeySignature(Review review) {
-    return review.title().startsWith(KeyCertification.DESCRIPTION)
+  /** Returns false for UTF-16 beyond Latin-1, because almost any bytes can be displayed as that. */
+  private static boolean hasOneReading(byte[] text) {
+    String displayed = FormatText.of(text);
+    return FormatText.plain(text).isPresent() || displayed.chars().allMatch(unit -> unit <= 0xff);
+  }
+
+  private static boolean isKeySignature(
+      Ring ring, SigningRequest request, Octets content, Review review) {
+    return FirstCertification.behind(ring, request, content).isPresent()
         || review.headline().filter(one -> one.kind().equals(KeySignatureReview.KIND)).isPresent();
   }
 

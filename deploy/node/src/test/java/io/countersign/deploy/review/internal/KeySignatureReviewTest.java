@@ -78,6 +78,25 @@ class KeySignatureReviewTest {
   }
 
   @Test
+  void subpacketsWithoutAnExplanationAreShownInHexOrCountAsCut() {
+    String revoker = "170c8001" + "ab".repeat(20);
+
+    assertThat(review(NAME, signed(0x1f, revoker, OWN)).items())
+        .anyMatch(item -> item.text().contains(revoker));
+    assertThat(review(NAME, signed(0x1f, revoker.repeat(20), OWN)).cut()).isTrue();
+  }
+
+  @Test
+  void aFirstCertificationCountsAsShown() {
+    byte[] bytes = certification("A", 0);
+
+    assertThat(
+            WholeContent.isShown(
+                MADE.ring(), request(FIRST, RS256, bytes), Octets.of(bytes), review(FIRST, bytes)))
+        .isTrue();
+  }
+
+  @Test
   void bytesWithoutOneClearReadingGetNoSentence() {
     for (byte[] bytes :
         List.of(
