@@ -82,6 +82,13 @@ public final class Demands {
     }
   }
 
+  /** Returns true if people or rebuilders must have compared the file. */
+  boolean needComparison() {
+    return all.stream()
+        .map(Demand::name)
+        .anyMatch(List.of("compared", "rebuilder", "rebuilders")::contains);
+  }
+
   boolean isEmpty() {
     return all.isEmpty();
   }

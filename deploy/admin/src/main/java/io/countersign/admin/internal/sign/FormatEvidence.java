@@ -81,7 +81,7 @@ record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCh
   }
 
   /** Applies {@link EvidenceScope} where no subject was compared, and returns its caveat. */
-  Optional<String> requireInScope(FormatVerifier verifier, Optional<Path> document)
+  Optional<String> requireInScope(FormatVerifier verifier, Optional<Path> document, Demands demands)
       throws IOException {
     if (subject.isPresent()) {
       return Optional.empty();
@@ -96,7 +96,11 @@ record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCh
       }
     }
     EvidenceScope.requireFormat(request, verifier);
-    return Optional.empty();
+    // Without a subject, a copy also matches if it is itself the signed bytes.
+    return request.subject() == null && demands.needComparison()
+        ? Optional.of(
+            "the request names no file, so its approvers may have compared another one than yours: have it signed again with 'countersign sign --as'")
+        : Optional.empty();
   }
 
   private static Optional<SubjectCheck> subject(

@@ -236,7 +236,7 @@ public final class Verification {
         TrustAnchor pin = ring.pin();
         EvidenceFile given = EvidenceFiles.read(evidence);
         FormatEvidence found = FormatEvidence.check(verifier, document, given, pin, parameters);
-        Optional<String> doubt = found.requireInScope(verifier, document);
+        Optional<String> doubt = found.requireInScope(verifier, document, demands);
         return doubted(
             judged(found.sentence(), given, found.report(), found.subject(), /* bare= */ false),
             doubt);

@@ -2,6 +2,7 @@ package io.countersign.admin.internal.sign;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.inbox.DishonestRequester;
 import io.countersign.admin.internal.inbox.DishonestRequester.Attempt;
 import io.countersign.admin.internal.inbox.DishonestRequester.Truth;
@@ -10,6 +11,7 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.FormatSigning;
+import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.client.internal.formats.Formats;
 import io.countersign.client.internal.rpm.RpmPackage;
 import io.countersign.protocol.evidence.FileSubject;
@@ -131,6 +133,36 @@ class VerificationScopeTest {
                 Files.write(folder.resolve("bare"), value.toByteArray())))
         .startsWith("good")
         .contains("names no file");
+  }
+
+  @Test
+  void aComparisonWithoutASubjectVouchesOnlyForTheSignedBytes() throws IOException {
+    Path unseen = Files.writeString(folder.resolve("unseen"), "text");
+    Prepared ssh = signing("sshsig", unseen).prepare();
+    Octets value =
+        sign(ToBeSigned.of("planted", "document", ssh.toBeSigned().algorithm(), ssh.content()));
+    Path signature = attach("sshsig", unseen, value);
+
+    for (String demand : List.of("compared=2", "rebuilders=2", "rebuilder=amber")) {
+      assertThat(doubt(unseen, signature, demand).orElseThrow()).contains("compared another");
+    }
+    assertThat(doubt(unseen, signature, "approvers=2")).isEmpty();
+    value =
+        sign(
+            ToBeSigned.of(
+                "unseen", "document", ssh.toBeSigned().algorithm(), Files.readAllBytes(unseen)));
+    assertThat(doubt(unseen, attach("sigstore", unseen, value), "rebuilders=2")).isEmpty();
+  }
+
+  private Optional<String> doubt(Path file, Path signature, String demand) throws IOException {
+    FormatVerifier verifier = FormatVerifier.of(signature).orElseThrow();
+    return FormatEvidence.check(
+            verifier,
+            Optional.of(file),
+            EvidenceFiles.read(folder.resolve("evidence")),
+            TrustAnchor.of(MADE.pin()),
+            Map.of())
+        .requireInScope(verifier, Optional.of(file), new Demands(List.of(demand)));
   }
 
   private static FormatSigning signing(String format, Path file) {
