@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # A local ring signs what projects ship, and stock verifiers judge the results. Each step needs only the step 'ring'.
 #
-# Machines approve for the keys main, built, tsa and ed, which is Ed25519. Two people approve for release, and their cards lock it.
+# Machines approve for the keys main, built, tsa and ed, which is Ed25519. Two people approve for granted, and for release, which their cards lock.
 # The steps 'rebuilders' and 'limited' are last, because they upgrade the ring.
 steps=(
   ring

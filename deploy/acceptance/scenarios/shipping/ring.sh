@@ -9,6 +9,7 @@ cat >keys.conf <<END
 version = 2, ring = local, lead = basalt
 keys = [
   { name = release, purpose = document, bits = 2048, threshold = 2, quorum = 2, agents = [ pia, ravi ] }
+  { name = granted, purpose = document, bits = 2048, threshold = 2, quorum = 2, agents = [ pia, ravi ] }
   { name = built, purpose = document, bits = 2048, $machines }
   { name = tsa, purposes = [ timestamp, csr ], bits = 2048, $machines }
   { name = ed, purpose = document, type = ed25519, $machines }
