@@ -1,7 +1,7 @@
 package io.countersign.agent;
 
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.internal.policy.Comparison;
+import io.countersign.protocol.evidence.internal.quorum.Comparison;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.wire.AgentProtocol.AskApproval;
 import io.countersign.protocol.wire.AgentProtocol.Declined;

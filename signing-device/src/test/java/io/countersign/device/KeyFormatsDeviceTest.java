@@ -10,7 +10,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.request.Mandate;
-import io.countersign.protocol.internal.policy.OwnStatements;
+import io.countersign.protocol.evidence.internal.request.OwnRequests;
 import io.countersign.protocol.testing.TestKeySignatures;
 import io.countersign.protocol.testing.TestLimits;
 import io.countersign.protocol.testing.TestMandates;
@@ -44,7 +44,7 @@ class KeyFormatsDeviceTest {
   private static final TestMandates MAKE = new TestMandates(Bench.TEST_RING, Bench.NOW);
   private static final Octets FILE = TestMandates.content("app");
   private static final Octets TAG = ssh("git");
-  private static final String CSR = OwnStatements.CSR_NAME + "CN=a";
+  private static final String CSR = OwnRequests.CSR_NAME + "CN=a";
 
   private final Ring ring = Bench.RING.snapshot();
   private final CoreDevice device = new CoreDevice(1, DeviceLimits.DEFAULT, Bench.vault(1), ring);

@@ -1,7 +1,7 @@
 package io.countersign.client.ca;
 
 import io.countersign.client.internal.Prepared;
-import io.countersign.protocol.internal.policy.OwnStatements;
+import io.countersign.protocol.evidence.internal.request.OwnRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +23,7 @@ record RequestPlan(CaKey key, X500Name name, String purpose, boolean ca) impleme
   public List<Prepared> prepare(Consumer<String> notes) {
     byte[] content = Certificates.request(key, name, ca);
     return List.of(
-        Plan.item(key, OwnStatements.CSR_NAME + Names.text(name), purpose, content, Map.of()));
+        Plan.item(key, OwnRequests.CSR_NAME + Names.text(name), purpose, content, Map.of()));
   }
 
   @Override

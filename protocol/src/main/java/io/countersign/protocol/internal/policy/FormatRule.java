@@ -6,7 +6,9 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
+import io.countersign.protocol.evidence.internal.quorum.Comparison;
 import io.countersign.protocol.evidence.internal.request.FirstCertification;
+import io.countersign.protocol.evidence.internal.request.OwnRequests;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -33,7 +35,7 @@ final class FormatRule {
       Breach.unless(
           !Comparison.isDemanded(limits, KeyType.of(key), /* enclosed= */ true),
           "its approvers must compare each file, so it takes no grant");
-    } else if (OwnStatements.isClaimed(request)) {
+    } else if (OwnRequests.isClaimed(request)) {
       OwnStatements.require(ring, key, limits.group(), request, content);
     } else if (kind.signsFiles()) {
       requireFile(ring, key, limits, request, content);

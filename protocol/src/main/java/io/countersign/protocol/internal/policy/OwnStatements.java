@@ -8,7 +8,7 @@ import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.evidence.internal.request.FirstCertification;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
-import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.evidence.internal.request.OwnRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -33,29 +33,16 @@ import org.jspecify.annotations.Nullable;
  * over OpenPGP keys. Nobody has a copy of these, so a request that claims to be one must be one.
  */
 public final class OwnStatements {
-  /** The start of the name of a CSR's request. */
-  public static final String CSR_NAME = "certificate request of ";
-
   private static final int MAX_NAME_BYTES = 512;
   private static final int MAX_TYPE_CHARS = 32;
   private static final byte KEY_PACKET = (byte) 0x99;
 
   private OwnStatements() {}
 
-  static boolean isClaimed(SigningRequest request) {
-    return isCsr(request)
-        || (RequestKind.of(request) == RequestKind.DOCUMENT && KeySignatures.isDeclared(request));
-  }
-
-  private static boolean isCsr(SigningRequest request) {
-    RequestKind kind = RequestKind.of(request);
-    return kind == RequestKind.CSR
-        || (kind == RequestKind.DOCUMENT
-            && request.subject() == null
-            && request.name().startsWith(CSR_NAME));
-  }
-
-  /** Checks a request for which {@link #isClaimed} holds; without content, only its fields. */
+  /**
+   * Checks a request for which {@link OwnRequests#isClaimed} holds; without content, only its
+   * fields.
+   */
   static void require(
       Ring ring,
       Ring.KeySet key,
@@ -64,7 +51,7 @@ public final class OwnStatements {
       @Nullable Octets content) {
     String name = "'" + request.name() + "'";
     Breach.unless(request.form().equals(SigningRequest.FORM_CONTENT), name + " must be enclosed");
-    if (isCsr(request)) {
+    if (OwnRequests.isCsr(request)) {
       Breach.unless(
           content == null || isOwnCsr(key, content),
           name

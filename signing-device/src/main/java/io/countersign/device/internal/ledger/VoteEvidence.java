@@ -8,7 +8,7 @@ import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
-import io.countersign.protocol.internal.policy.Comparison;
+import io.countersign.protocol.evidence.internal.quorum.Comparison;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Optional;

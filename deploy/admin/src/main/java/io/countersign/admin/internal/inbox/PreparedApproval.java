@@ -14,7 +14,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Remarks;
-import io.countersign.protocol.internal.policy.Comparison;
+import io.countersign.protocol.evidence.internal.quorum.Comparison;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.time.Duration;

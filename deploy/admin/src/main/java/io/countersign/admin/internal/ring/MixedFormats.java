@@ -13,7 +13,7 @@ import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.evidence.internal.request.FirstCertification;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
-import io.countersign.protocol.internal.policy.OwnStatements;
+import io.countersign.protocol.evidence.internal.request.OwnRequests;
 import io.countersign.protocol.internal.subject.NamedFile;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +27,7 @@ import java.util.TreeSet;
 final class MixedFormats {
   private static final int LATEST = 100;
   private static final List<String> NO_FILES =
-      List.of(KeySignatures.NAME, FirstCertification.NAME, OwnStatements.CSR_NAME);
+      List.of(KeySignatures.NAME, FirstCertification.NAME, OwnRequests.CSR_NAME);
 
   private MixedFormats() {}
 

@@ -16,7 +16,6 @@ import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.evidence.internal.request.RequesterRights;
-import io.countersign.protocol.internal.policy.Comparison;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,6 +1,7 @@
-package io.countersign.protocol.internal.policy;
+package io.countersign.protocol.evidence.internal.quorum;
 
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedApproval;
@@ -10,18 +11,17 @@ import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.OwnRequests;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
-import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.thresholdrsa.Octets;
-import io.countersign.protocol.wire.Wire;
 import java.util.Comparator;
 import java.util.Optional;
 
 /**
  * The statement that an approval must make to count for a request, by its key's {@link FileLimits}.
- * It follows from the request's fields, to which {@link FormatRule} holds the bytes.
+ * It follows from the request's fields, to which {@code FormatRule} holds the bytes.
  *
- * @param document the name of the request, or of the entry that needs the most
+ * @param document the name of the request's file, or of the entry that needs the most
  */
 public record Comparison(String key, String document, Seen needed) {
   public static final String CHECK = "approval:seen";
@@ -41,7 +41,7 @@ public record Comparison(String key, String document, Seen needed) {
     }
     // A small document is enclosed when it is signed. Devices judge each use as it comes.
     return Mandate.of(signed, content.get()).entries().stream()
-        .map(entry -> of(ring, entry, entry.size() >= 0 && entry.size() <= Wire.MAX_CONTENT))
+        .map(entry -> of(ring, entry, entry.size() >= 0 && entry.size() <= Mandate.MAX_BYTES))
         .max(Comparator.comparing(Comparison::needed))
         .orElseThrow();
   }
@@ -49,7 +49,7 @@ public record Comparison(String key, String document, Seen needed) {
   private static Comparison of(Ring ring, SigningRequest request, boolean enclosed) {
     return new Comparison(
         request.key(),
-        request.name(),
+        Optional.ofNullable(request.subject()).map(FileSubject::name).orElse(request.name()),
         limits(ring, request)
             .map(limits -> demand(limits, request, enclosed))
             .orElse(Seen.NOTHING));
@@ -60,7 +60,7 @@ public record Comparison(String key, String document, Seen needed) {
   }
 
   private static Seen demand(FileLimits limits, SigningRequest request, boolean enclosed) {
-    if (OwnStatements.isClaimed(request)) {
+    if (OwnRequests.isClaimed(request)) {
       return limits.compare() == FileLimits.Compare.ALWAYS ? Seen.SHOWN : Seen.NOTHING;
     }
     return RequestKind.of(request).signsFiles()
@@ -70,7 +70,7 @@ public record Comparison(String key, String document, Seen needed) {
   }
 
   /** Returns true if a file must be compared. Some formats enclose nothing but a hash. */
-  static boolean isDemanded(FileLimits limits, KeyType type, boolean enclosed) {
+  public static boolean isDemanded(FileLimits limits, KeyType type, boolean enclosed) {
     return switch (limits.compare()) {
       case ALWAYS -> true;
       case DIGESTS ->
@@ -108,7 +108,7 @@ public record Comparison(String key, String document, Seen needed) {
           (needed == Seen.MATCHED
                   ? "key %s counts only approvers who compared '%s' with their own copy: a person gives --document, and a machine needs a rule with 'rebuilt'"
                   : "key %s counts only approvers who were shown all of '%s': have people approve it")
-              .formatted(key, NamedFile.plain(document)));
+              .formatted(key, document));
     }
   }
 
@@ -116,9 +116,9 @@ public record Comparison(String key, String document, Seen needed) {
   public void requireGrantable() {
     if (needed != Seen.NOTHING) {
       throw new EvidenceException(
-          LimitRule.CHECK,
+          "content:limit",
           "the approvers of key %s must check '%s' themselves: ask without the grant"
-              .formatted(key, NamedFile.plain(document)));
+              .formatted(key, document));
     }
   }
 }
