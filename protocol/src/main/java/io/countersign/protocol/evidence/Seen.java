@@ -28,7 +28,7 @@ public enum Seen {
   /**
    * Returns the value with this {@link #label}.
    *
-   * @throws EvidenceException {@code approval} if there is none
+   * @throws RuntimeException if there is none
    */
   public static Seen of(String label) {
     return Arrays.stream(values())
