@@ -1,0 +1,127 @@
+package io.countersign.protocol.internal.policy;
+
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The place of a batch in a release, which has one batch for each key. The batch's signed name
+ * states it, so devices need not know of releases. It is a claim until {@link #whole} accepts it.
+ *
+ * @param release the id, a hash over all of the batches
+ * @param position from 1 to {@code count}
+ * @param after the id of the release that the requester names as the previous round, or empty
+ */
+public record ReleasePart(String release, int position, int count, String after) {
+  public static final int MAX_PARTS = 16;
+  public static final int ID_BYTES = 16;
+
+  private static final Pattern NAME =
+      Pattern.compile(
+          "release ([0-9a-f]{32}) part ([1-9][0-9]?) of ([1-9][0-9]?)(?: after ([0-9a-f]{32}))?");
+
+  /** Returns the place that a request claims, if any. */
+  public static Optional<ReleasePart> of(SigningRequest request) {
+    return of(request.purpose(), request.name());
+  }
+
+  /** As the other overload, for a summary of a request. */
+  public static Optional<ReleasePart> of(String purpose, String name) {
+    Matcher found = NAME.matcher(name);
+    if (RequestKind.of(purpose) != RequestKind.BATCH || !found.matches()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+            new ReleasePart(
+                found.group(1),
+                Integer.parseInt(found.group(2)),
+                Integer.parseInt(found.group(3)),
+                found.group(4) == null ? "" : found.group(4)))
+        .filter(part -> part.position <= part.count && part.count <= MAX_PARTS);
+  }
+
+  /**
+   * Returns the id of the release of these batches, in this order. It leaves out their names, and
+   * their nonces, which a CI job derives from the names.
+   */
+  public static String id(List<SignedRequest> batches, String after) {
+    StringBuilder text = new StringBuilder("countersign/release\n" + after + "\n");
+    for (SignedRequest batch : batches) {
+      SigningRequest one = batch.request();
+      text.append(
+          "%s %s %s %s %s %s %s %s\n"
+              .formatted(
+                  one.key(),
+                  one.requester(),
+                  one.alg(),
+                  one.digest(),
+                  one.size(),
+                  one.notBefore(),
+                  one.notAfter(),
+                  JobFacts.facts(batch).getOrDefault("run", "")));
+    }
+    Octets hash = Octets.of(text.toString().getBytes(StandardCharsets.UTF_8)).sha256();
+    return hash.hex().substring(0, 2 * ID_BYTES);
+  }
+
+  /**
+   * Returns verified requests in the order of their positions.
+   *
+   * @throws EvidenceException {@code batch:release} unless they are exactly the batches of one
+   *     release, with one requester, CI job and note
+   */
+  public static List<SignedRequest> whole(Collection<SignedRequest> batches) {
+    check(
+        !batches.isEmpty() && batches.stream().allMatch(one -> of(one.request()).isPresent()),
+        "a request is not part of a release");
+    List<SignedRequest> sorted =
+        batches.stream().sorted(Comparator.comparingInt(one -> claim(one).position)).toList();
+    SignedRequest first = sorted.get(0);
+    ReleasePart stated = claim(first);
+    check(
+        sorted.stream().allMatch(one -> claim(one).release.equals(stated.release)),
+        "the batches belong to different releases");
+    check(
+        sorted.size() == stated.count,
+        "the release has " + stated.count + " batches, not " + sorted.size());
+    String id = id(sorted, stated.after);
+    for (int i = 0; i < sorted.size(); i++) {
+      SignedRequest one = sorted.get(i);
+      check(
+          claim(one).equals(new ReleasePart(id, i + 1, stated.count, stated.after)),
+          "the release's id is not that of these batches");
+      check(origin(one).equals(origin(first)), "the batches differ in requester, CI job or note");
+    }
+    return sorted;
+  }
+
+  /** Returns the name for the batch's request. */
+  public String name() {
+    return "release %s part %s of %s%s"
+        .formatted(release, position, count, after.isEmpty() ? "" : " after " + after);
+  }
+
+  private static ReleasePart claim(SignedRequest batch) {
+    return of(batch.request()).orElseThrow();
+  }
+
+  private static List<Object> origin(SignedRequest batch) {
+    return List.of(batch.request().requester(), batch.request().note(), JobFacts.facts(batch));
+  }
+
+  private static void check(boolean holds, String detail) {
+    if (!holds) {
+      throw new EvidenceException("batch:release", detail);
+    }
+  }
+}
