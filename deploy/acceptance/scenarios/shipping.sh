@@ -15,6 +15,7 @@ steps=(
   windows
   hooks
   dishonest
+  lists
   rebuilders
   limited
 )

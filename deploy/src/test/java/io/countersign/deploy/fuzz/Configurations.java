@@ -1,5 +1,7 @@
 package io.countersign.deploy.fuzz;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.sign.SigningList;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.RingFileReader;
@@ -30,6 +32,9 @@ final class Configurations implements Entry {
       """
           .formatted("ab".repeat(32));
 
+  private static final String LIST =
+      "from = dist, sign = [ { files = [\"*.tar\"], as = cms, key = main, pem = on, hash = sha512 } ]";
+
   private final Path file = ScratchFile.make("node.conf");
 
   @Override
@@ -44,6 +49,7 @@ final class Configurations implements Entry {
       all.add(Files.readAllBytes(ExampleFiles.of(name)));
     }
     all.add(Scene.utf8(NODE));
+    all.add(Scene.utf8(LIST));
     return all;
   }
 
@@ -53,7 +59,10 @@ final class Configurations implements Entry {
     return 256 * 1024;
   }
 
-  /** Parses the input as a node's file if it looks like one, and otherwise as a ring's. */
+  /**
+   * Parses the input as a node's file if it looks like one, and otherwise as a ring's or a signing
+   * list.
+   */
   @Override
   public boolean take(byte[] octets) throws IOException {
     ScratchFile.write(file, octets);
@@ -62,11 +71,13 @@ final class Configurations implements Entry {
         node
             ? List.<Runnable>of(
                 () -> NodeConfigReader.read(file), () -> NodeConfigReader.readClient(file))
-            : List.<Runnable>of(() -> RingFileReader.read(file, "00".repeat(16), Scene.NOW))) {
+            : List.<Runnable>of(
+                () -> RingFileReader.read(file, "00".repeat(16), Scene.NOW),
+                () -> SigningList.read(file))) {
       try {
         read.run();
         return true;
-      } catch (ConfigException refused) {
+      } catch (ConfigException | AdminException refused) {
         continue;
       }
     }

@@ -36,8 +36,8 @@ final class ServedRing implements AutoCloseable {
   final RingAccess access;
   private final ActorTestKit kit;
 
-  private static final class Kept implements RecordTaker.Keeper {
-    private final Map<Long, String> texts = new ConcurrentHashMap<>();
+  private final class Kept implements RecordTaker.Keeper {
+    private final Map<Long, String> texts = new ConcurrentHashMap<>(Map.of(0L, made.text()));
 
     @Override
     public void keep(Ring.Next next) {

@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -59,6 +61,8 @@ public final class Batches {
   private static final int MOST_TEXT_BYTES = 16 * 1024;
 
   private static final int OPENPGP_TRAILER_BYTES = 41;
+
+  private static final Set<String> HOLD_THE_FILE = Set.of("raw", "sigstore", "dsse", "cosign");
 
   private Batches() {}
 
@@ -148,6 +152,55 @@ public final class Batches {
     return list;
   }
 
+  /**
+   * Returns the list for a batch of a release. It encloses short texts while there is room, and
+   * every comment of minisign, which nobody can make from a file.
+   */
+  static Octets releaseList(List<ToBeSigned> items, boolean subjects) {
+    List<Batch.Entry> entries = new ArrayList<>();
+    long room = MOST_TEXT_BYTES;
+    for (ToBeSigned item : items) {
+      boolean text = item.size() <= room && (isOpenPgpText(item) || isPlainText(item));
+      room -= text ? item.size() : 0;
+      boolean comment =
+          item.subject()
+              .filter(file -> file.parameters().equals(Prepared.COMMENT_PART))
+              .isPresent();
+      entries.add(entry(Subjects.asSent(item, subjects), text || comment));
+    }
+    return Batch.of(entries).encode();
+  }
+
+  /** Returns true for a short text in a format whose signed bytes hold the file as it is. */
+  private static boolean isPlainText(ToBeSigned item) {
+    if (item.size() > SHORT_BYTES
+        || item.subject().filter(file -> !HOLD_THE_FILE.contains(file.format())).isPresent()) {
+      return false;
+    }
+    byte[] bytes = item.content().orElse(Octets.EMPTY).toByteArray();
+    return IntStream.range(0, bytes.length).allMatch(at -> bytes[at] != 0);
+  }
+
+  /**
+   * Returns a batch with the list that its request was made from.
+   *
+   * @throws FormatException if the request is for other items
+   */
+  static Mandate mandate(SignedRequest parent, List<ToBeSigned> items) {
+    long size = parent.request().size();
+    try {
+      if (ReleasePart.of(parent.request()).isEmpty()) {
+        return Mandate.of(parent, listOfSize(items, size));
+      }
+      Octets list = releaseList(items, /* subjects= */ true);
+      return Mandate.of(
+          parent, list.length() == size ? list : releaseList(items, /* subjects= */ false));
+    } catch (EvidenceException e) {
+      throw new FormatException(
+          FormatException.Kind.CHANGED, "the pending batch is for other files: " + e.getMessage());
+    }
+  }
+
   /** Returns the list of a pending batch, which an earlier release or ring may have shaped. */
   static Octets listOfSize(List<ToBeSigned> items, long size) {
     return Stream.of(true, false)
@@ -214,13 +267,7 @@ public final class Batches {
       Consumer<Answer> seen,
       Listener each)
       throws InterruptedException {
-    Mandate mandate;
-    try {
-      mandate = Mandate.of(parent, listOfSize(items, parent.request().size()));
-    } catch (EvidenceException e) {
-      throw new FormatException(
-          FormatException.Kind.CHANGED, "the pending batch is for other files: " + e.getMessage());
-    }
+    Mandate mandate = mandate(parent, items);
     MandateSupport.require(access);
     Instant deadline = Instant.now().plus(wait);
     Answer batch =

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /**
  * The requests that the coordinator has from another machine of this requester, or from an earlier
@@ -35,8 +36,26 @@ record EarlierRequests(RingAccess access) {
 
   private record Signed(String request) {}
 
+  /**
+   * A verified earlier request.
+   *
+   * @param stands false if it has expired or was cancelled
+   * @param refused true if a person has ended it
+   */
+  record Found(SignedRequest signed, boolean stands, boolean refused) {}
+
   /** Returns those that may be for the same document, newest first. Each is verified. */
   List<SignedRequest> like(SigningRequest wanted) throws InterruptedException {
+    return find(wanted, View::stands).stream().map(Found::signed).toList();
+  }
+
+  /** As {@link #like}, with those that no longer stand. */
+  List<Found> all(SigningRequest wanted) throws InterruptedException {
+    return find(wanted, any -> true);
+  }
+
+  private List<Found> find(SigningRequest wanted, Predicate<View> counts)
+      throws InterruptedException {
     byte[] answer;
     try {
       answer = access.coordinators().get("/v1/requests?size=" + wanted.size(), Duration.ZERO);
@@ -46,17 +65,20 @@ record EarlierRequests(RingAccess access) {
       }
       throw e;
     }
-    List<SignedRequest> found = new ArrayList<>();
+    List<Found> found = new ArrayList<>();
     for (View view : Json.readIgnoringUnknown("api", answer, Listed.class).requests()) {
       if (view.key().equals(wanted.key())
           && view.size() == wanted.size()
-          && view.stands()
+          && counts.test(view)
           && Hex.spells(view.id(), 32)) {
         byte[] signed =
             access.coordinators().get("/v1/requests/" + view.id() + "/request", Duration.ZERO);
         access
             .pending()
             .own(Json.readIgnoringUnknown("api", signed, Signed.class).request())
+            .map(
+                own ->
+                    new Found(own, view.stands(), view.stands() && view.state().equals("refused")))
             .ifPresent(found::add);
       }
     }

@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -176,6 +177,7 @@ public record PendingFile(Map<String, String> subject, String request, List<Prep
     }
     ToBeSigned first = items.get(0).toBeSigned();
     if (items.size() == 1
+        && ReleasePart.of(asked).isEmpty()
         && !(asked.algorithm() == first.algorithm()
             && asked.matches(first.size(), first.digest()))) {
       throw unusable(file, "its request is for other bytes");

@@ -2,6 +2,10 @@ package io.countersign.client.internal;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
+import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Map;
@@ -60,6 +64,30 @@ public record Prepared(
    */
   public String state(String name) {
     return Optional.ofNullable(state.get(name)).orElseThrow(() -> lacks(name));
+  }
+
+  /** Returns the second message of a format that signs its first signature with a comment. */
+  public ToBeSigned comment(Octets signature) {
+    byte[] text = state(COMMENT).getBytes(StandardCharsets.UTF_8);
+    byte[] message =
+        ByteBuffer.allocate(signature.length() + text.length)
+            .put(signature.asBuffer())
+            .put(text)
+            .array();
+    ToBeSigned bytes =
+        ToBeSigned.of(
+            "trusted comment of " + toBeSigned.name(),
+            toBeSigned.purpose(),
+            toBeSigned.algorithm(),
+            message);
+    return toBeSigned
+        .subject()
+        .map(
+            file ->
+                new FileSubject(
+                    file.name(), file.size(), file.sha256(), file.format(), COMMENT_PART))
+        .map(bytes::withSubject)
+        .orElse(bytes);
   }
 
   public Instant time() {

@@ -5,13 +5,10 @@ import io.countersign.client.FormatException;
 import io.countersign.client.Outcome;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
-import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
@@ -157,23 +154,9 @@ public record PreparedRequest(
   /** Returns the second request of a format that signs its first signature with a comment. */
   private PendingRequests.Spec comment(RingAccess access, Octets signature) {
     SigningRequest first = request.request();
-    byte[] text = items.get(0).state(Prepared.COMMENT).getBytes(StandardCharsets.UTF_8);
-    byte[] message =
-        ByteBuffer.allocate(signature.length() + text.length)
-            .put(signature.asBuffer())
-            .put(text)
-            .array();
-    ToBeSigned bytes =
-        ToBeSigned.of(
-            "trusted comment of " + first.name(), first.purpose(), first.algorithm(), message);
-    FileSubject file = first.subject();
     return access.spec(
         first.key(),
-        file == null
-            ? bytes
-            : bytes.withSubject(
-                new FileSubject(
-                    file.name(), file.size(), file.sha256(), file.format(), Prepared.COMMENT_PART)),
+        Subjects.asSent(items.get(0).comment(signature), first.subject() != null),
         SigningOptions.DEFAULT
             .withValidity(Duration.ofSeconds(first.notAfter() - first.notBefore()))
             .withNote(first.note()));

@@ -120,6 +120,20 @@ public final class Submitter {
         .run(request, content, wait, ENTRY_HELD);
   }
 
+  /** Submits a request and returns at once. The wait only bounds the tries to reach the ring. */
+  Answer offer(SignedRequest request, Octets content, Duration wait) throws InterruptedException {
+    Calls calls = new Calls(coordinators, Map.of());
+    return new RequestPoller<>(calls, clock, seen -> {})
+        .prepare(() -> calls.submit(request.jws().text(), content, Duration.ZERO), wait);
+  }
+
+  /** Follows an accepted batch until it is approved or has ended, or the wait is over. */
+  Answer awaitApproval(Answer accepted, Duration wait, Consumer<Answer> seen)
+      throws InterruptedException {
+    return new RequestPoller<>(new Calls(coordinators, Map.of()), clock, seen)
+        .await(accepted, clock.instant().plus(wait));
+  }
+
   /** Submits an entry of an approved batch. Nobody watches it, so one call usually does. */
   Answer sendEntry(
       SignedRequest use, Optional<Octets> content, String batch, int slot, Duration wait)

@@ -32,6 +32,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,30 @@ public record OidcSession(RingAccess access, Listener listener) implements Signi
                 ring,
                 job,
                 listener));
+  }
+
+  /**
+   * As {@link #open}, for a requester that may use all of these keys. A key that the ring lacks is
+   * left for the caller to report.
+   */
+  public static OidcSession ofKeys(
+      Path connection,
+      Optional<Path> tokenFile,
+      Map<String, String> environment,
+      Collection<String> keys,
+      Listener listener)
+      throws IOException, InterruptedException {
+    ConnectionFile file = ConnectionFile.read(connection);
+    return open(
+        file,
+        tokenFile,
+        environment,
+        (ring, job) -> {
+          List<String> known = keys.stream().filter(key -> ring.key(key).isPresent()).toList();
+          String none = "no OIDC requester may use all of the keys " + String.join(", ", known);
+          String first = requesters(ring, job, one -> one.keys().containsAll(known), none).get(0);
+          return as(first, file, ring, job, listener);
+        });
   }
 
   /** As {@link #open}, for the requester under which this pipeline run has made a request. */

@@ -11,6 +11,7 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
@@ -43,6 +44,14 @@ public final class OidcOptions {
       throw new CommandFailure(ExitCode.LOCAL, "a CI job has no grants: leave out --grant");
     }
     return OidcSession.open(connection(), token, System.getenv(), key, Console::say);
+  }
+
+  /** Opens the session that signs with all of these keys: the job's, or else this machine's. */
+  SigningSession openForKeys(Collection<String> keys, RingOptions options)
+      throws IOException, InterruptedException {
+    return isGiven()
+        ? OidcSession.ofKeys(connection(), token, System.getenv(), keys, Console::say)
+        : Session.current(options.existing(), Console::say);
   }
 
   /** Opens the session in which an earlier request is found: the job's, or else this machine's. */

@@ -37,7 +37,7 @@ final class SeveralFilesReport {
         result.batch(), result.files().stream().map(SeveralFilesReport::describe).toList(), json);
   }
 
-  private static FileResult describe(SeveralFiles.Entry entry) {
+  static FileResult describe(SeveralFiles.Entry entry) {
     FileJob job = entry.job();
     if (entry instanceof SeveralFiles.Failed failed) {
       return new FileResult(
@@ -58,13 +58,16 @@ final class SeveralFilesReport {
         RequestOutcomes.sentence(reply, job.name()));
   }
 
+  static int exit(List<FileResult> results) {
+    return WORST_FIRST.stream()
+        .map(ExitCode::code)
+        .filter(code -> results.stream().anyMatch(one -> one.exit() == code))
+        .findFirst()
+        .orElse(results.stream().mapToInt(FileResult::exit).max().orElseThrow());
+  }
+
   private static int report(String batch, List<FileResult> results, boolean json) {
-    int exit =
-        WORST_FIRST.stream()
-            .map(ExitCode::code)
-            .filter(code -> results.stream().anyMatch(one -> one.exit() == code))
-            .findFirst()
-            .orElse(results.stream().mapToInt(FileResult::exit).max().orElseThrow());
+    int exit = exit(results);
     for (FileResult one : results) {
       Console.say(
           one.exit() == 0

@@ -9,10 +9,13 @@ import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.admin.internal.sign.FileJob;
 import io.countersign.admin.internal.sign.FormatJob;
 import io.countersign.admin.internal.sign.JobSigning;
+import io.countersign.admin.internal.sign.ListSigning;
+import io.countersign.admin.internal.sign.ListedFiles;
 import io.countersign.admin.internal.sign.RawJob;
 import io.countersign.admin.internal.sign.RawSigning;
 import io.countersign.admin.internal.sign.SeveralFiles;
 import io.countersign.admin.internal.sign.SignatureTargets;
+import io.countersign.admin.internal.sign.SigningList;
 import io.countersign.client.FileFormat;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
@@ -45,12 +48,16 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /**
  * {@code countersign sign}: hashes documents, submits a signing request, waits for the signatures
@@ -74,6 +81,22 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 public final class SignCommand implements PlainCommand {
+  private static final List<String> WITH_LIST =
+      List.of(
+          "--list",
+          "--ring",
+          "--home",
+          "--non-interactive",
+          "--format",
+          "--connection",
+          "--oidc-token-file",
+          "--note",
+          "--mode",
+          "--wait",
+          "--valid-for",
+          "--valid",
+          "--evidence",
+          "--force");
 
   @Mixin private RingOptions options = new RingOptions();
 
@@ -91,6 +114,15 @@ public final class SignCommand implements PlainCommand {
       paramLabel = "FILE",
       description = "The files to sign; '-' is standard input.")
   private List<String> files = new ArrayList<>();
+
+  @Option(
+      names = "--list",
+      paramLabel = "LIST",
+      description =
+          "Sign a whole release, with evidence and one approval. LIST names its files, formats and keys.")
+  private Optional<Path> list = Optional.empty();
+
+  @Spec private @Nullable CommandSpec spec;
 
   @Option(
       names = "--scheme",
@@ -146,6 +178,9 @@ public final class SignCommand implements PlainCommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     options.defaultToOnlyRing();
+    if (list.isPresent()) {
+      return signList(list.get());
+    }
     SignatureAlgorithm algorithm =
         Algorithms.of(scheme, hash.isEmpty() ? digest.defaultHash() : hash);
     DocumentSource source = digest.source(files.isEmpty() ? "" : files.get(0));
@@ -222,6 +257,34 @@ public final class SignCommand implements PlainCommand {
         return signOne(
             session, new FormatJob(session, source.argument(), one, targets.get(0), true));
       }
+    }
+  }
+
+  private int signList(Path file) throws IOException, InterruptedException {
+    Optional<String> extra =
+        Stream.concat(
+                files.stream(),
+                Objects.requireNonNull(spec)
+                    .commandLine()
+                    .getParseResult()
+                    .matchedOptions()
+                    .stream()
+                    .map(option -> option.longestName())
+                    .filter(name -> !WITH_LIST.contains(name)))
+            .findFirst();
+    if (extra.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "the list says what is signed, and how: leave out " + extra.get());
+    }
+    SigningOptions signing = request.signing();
+    ListedFiles listed = ListedFiles.of(SigningList.read(file));
+    List<Path> inputs = CommandInputs.of(options, oidc.inputs().toArray(Path[]::new));
+    try (SigningSession session = oidc.openForKeys(listed.byKey().keySet(), options)) {
+      if (session instanceof Session own) {
+        ExpiryNotice.print(own, options.existing());
+      }
+      ListSigning release = new ListSigning(session, listed, signing, force, inputs);
+      return ListReport.signed(listed, release.run(request.waitTime()), options.json());
     }
   }
 

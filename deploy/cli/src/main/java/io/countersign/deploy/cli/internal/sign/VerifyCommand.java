@@ -1,8 +1,12 @@
 package io.countersign.deploy.cli.internal.sign;
 
 import io.countersign.admin.internal.sign.Demands;
+import io.countersign.admin.internal.sign.ListVerification;
+import io.countersign.admin.internal.sign.ListedFiles;
+import io.countersign.admin.internal.sign.SigningList;
 import io.countersign.admin.internal.sign.Verification;
 import io.countersign.client.internal.PendingRequests;
+import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.RingPin;
@@ -50,6 +54,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
   @Parameters(
       index = "0",
+      arity = "0..1",
       paramLabel = "FILE",
       description = "The document; '-' is standard input.")
   private String file = "";
@@ -60,6 +65,13 @@ public final class VerifyCommand implements Callable<Integer> {
       paramLabel = "SIGNATURE",
       description = "Its signature: raw, base64, hex, or any format of 'sign --as'.")
   private Path signatureFile = Path.of("");
+
+  @Option(
+      names = "--list",
+      paramLabel = "LIST",
+      description =
+          "In place of FILE: check all results of 'sign --list' with their evidence, and that they are one whole release.")
+  private Optional<Path> list = Optional.empty();
 
   @Option(
       names = "--namespace",
@@ -84,7 +96,7 @@ public final class VerifyCommand implements Callable<Integer> {
       names = "--require",
       paramLabel = "NAME=VALUE",
       description =
-          "With --evidence: demand a key, format, requester, approver, in-person approver, rebuilder, least number of approvers, rebuilders or people who compared (compared=2), refusals=0, or a CI job's repository, tag, branch, commit or claim.NAME. Repeatable.")
+          "With --evidence or --list: demand a key, format, requester, approver, in-person approver, rebuilder, least number of approvers, rebuilders or people who compared (compared=2), refusals=0, or a CI job's repository, tag, branch, commit or claim.NAME. Repeatable.")
   private List<String> demands = new ArrayList<>();
 
   /** Returns the command as picocli makes it from {@code FILE SIGNATURE --public-key PEM}. */
@@ -98,6 +110,13 @@ public final class VerifyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
+    if (list.isPresent()) {
+      return verifyList(list.get());
+    }
+    if (file.isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "Missing required parameter: 'FILE', or --list LIST");
+    }
     Verification.Result result =
         new Verification(
                 file,
@@ -114,6 +133,18 @@ public final class VerifyCommand implements Callable<Integer> {
         result.sentence(),
         result.evidence(),
         result.fileConfirmed());
+  }
+
+  private int verifyList(Path named) throws IOException {
+    if (!(file + publicKey + evidence).isEmpty() || namespace.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "the list says what is verified: leave out FILE, --public-key, --evidence and --namespace");
+    }
+    ListedFiles files = ListedFiles.of(SigningList.read(named));
+    return ListReport.verified(
+        new ListVerification(files, RingPin.of(options), new Demands(demands)).run(),
+        options.json());
   }
 
   private int report(

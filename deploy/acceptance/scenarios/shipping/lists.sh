@@ -1,0 +1,38 @@
+# shellcheck shell=bash disable=SC2154
+# Jobs of one CI run share a list's release without its pending files. Its batches stand or fall together.
+mkdir -p dist/{x86,arm}
+for arch in x86 arm; do echo "for $arch" >dist/$arch/app.tar; done
+cat >signing.conf <<END
+from = dist, console = "https://console.example.org"
+sign = [
+  { files = "**/*.tar", as = openpgp, key = release }
+  { files = "**/*.tar", as = minisign, key = ed }
+  { files = "arm/app.tar", as = cms, key = main, certificate = "$work/main.crt" }
+]
+END
+sign=(ci_job sign --list signing.conf)
+# Prints the id of the batch that people approve, from the last command's progress.
+for_people() { sed -n 's/^key release: request \([0-9a-f]*\) is accepted$/\1/p' said; }
+
+RUN=71 says '[45]' 'console.example.org/#/request/' "${sign[@]}" --wait 0
+id=$(for_people)
+rm -r signing.conf.pending
+RUN=71 says '[45]' "request $id is accepted" "${sign[@]}" --wait 2
+must test -z "$(find signed -type f)"
+for name in pia ravi; do must at $name approve "$id" --document "$PWD/dist" --yes; done
+RUN=71 says 0 'signed 5 of 5' "${sign[@]}" --wait "$limit"
+must test ! -e signing.conf.pending
+must sq verify --signer-cert "$work/release.asc" --detached signed/x86/app.tar.asc dist/x86/app.tar
+verify=(cs verify --list signing.conf --ring "$people/ring.connection")
+says 0 'is whole' "${verify[@]}" --require tag=v1.0
+says 14 '3 of 5 signatures failed' "${verify[@]}" --require approvers=2
+
+mv signed first
+RUN=71 must "${sign[@]}" --wait "$limit"
+must diff -r first signed
+
+finished key settings release --veto --yes
+RUN=72 says '[45]' 'stays open' "${sign[@]}" --force --wait 0
+must at pia refuse "$(for_people)" --reason 'not this tag'
+for _ in pending lost; do RUN=72 says 3 'not this tag' "${sign[@]}" --force --wait 0; done
+finished key settings release --no-veto --yes

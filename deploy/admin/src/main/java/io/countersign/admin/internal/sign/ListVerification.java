@@ -1,0 +1,183 @@
+package io.countersign.admin.internal.sign;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.VerificationException;
+import io.countersign.admin.internal.file.VerificationException.Kind;
+import io.countersign.client.FormatException;
+import io.countersign.client.internal.PendingRequests;
+import io.countersign.client.internal.formats.FormatVerifier;
+import io.countersign.client.internal.formats.RawSubject;
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
+import io.countersign.protocol.internal.policy.ReleasePart;
+import io.countersign.protocol.internal.record.TrustAnchor;
+import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.offline.EvidenceReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/** The offline check that the results of a list are good, and are exactly one whole release. */
+public record ListVerification(ListedFiles files, TrustAnchor ring, Demands demands) {
+  /** The verdict on one signature. */
+  public record Checked(ListedFiles.Item item, Verification.Result verdict) {}
+
+  /**
+   * The verdict on the list.
+   *
+   * @param batches the release's, in order; none after a failure
+   * @param failure that of the first file, or else of the whole; empty if all is good
+   */
+  public record Result(
+      List<Checked> files, List<SignedRequest> batches, Optional<AdminException> failure) {
+    /** Returns the release's id; empty after a failure. */
+    public String release() {
+      return batches.isEmpty()
+          ? ""
+          : ReleasePart.of(batches.get(0).request()).orElseThrow().release();
+    }
+  }
+
+  /** Checks every file, also after one has failed. */
+  public Result run() throws IOException {
+    List<Checked> all = new ArrayList<>();
+    for (ListedFiles.Item item : files.all()) {
+      all.add(new Checked(item, check(item)));
+    }
+    Optional<AdminException> failure =
+        all.stream().flatMap(one -> one.verdict().failure().stream()).findFirst();
+    try {
+      return new Result(all, failure.isEmpty() ? release(all) : List.of(), failure);
+    } catch (AdminException e) {
+      return new Result(all, List.of(), Optional.of(e));
+    }
+  }
+
+  private Verification.Result check(ListedFiles.Item item) throws IOException {
+    try {
+      for (Path needed : List.of(item.result(), item.evidence())) {
+        require(
+            Files.isRegularFile(needed),
+            Kind.INCOMPLETE,
+            needed + " is missing: collect it with 'sign --list'");
+      }
+      Verification.Result verdict =
+          new Verification(
+                  item.input().toAbsolutePath().toString(),
+                  item.result(),
+                  item.rule().option("namespace"),
+                  Path.of(""),
+                  item.evidence(),
+                  () -> ring,
+                  demands)
+              .run();
+      if (verdict.failure().isEmpty()) {
+        requireAsListed(item, verdict.evidence().orElseThrow().findings().request());
+      }
+      return verdict;
+    } catch (AdminException e) {
+      return failed(e);
+    } catch (FormatException e) {
+      return failed(new AdminException(Reason.LOCAL, Causes.of(e)));
+    }
+  }
+
+  private static Verification.Result failed(AdminException e) {
+    return new Verification.Result(Causes.of(e), Optional.empty(), Optional.of(e));
+  }
+
+  private static void requireAsListed(ListedFiles.Item item, SigningRequest request)
+      throws IOException {
+    SigningList.Rule rule = item.rule();
+    String line = "line " + rule.line() + " of the list";
+    require(
+        request.key().equals(rule.key()),
+        Kind.WRONG_KEY,
+        "it is signed with key " + request.key() + ", and " + line + " names " + rule.key());
+    FileSubject subject = request.subject();
+    // The signature file of cosign is a bare one.
+    String bare = rule.formatName().equals("cosign") ? "cosign" : RawSubject.FORMAT;
+    String format =
+        subject != null
+            ? subject.format()
+            : FormatVerifier.of(item.result()).map(found -> found.format().name()).orElse(bare);
+    require(
+        format.equals(rule.formatName())
+            && rule.algorithm().orElse(request.algorithm()) == request.algorithm(),
+        Kind.UNMET,
+        "it is signed as " + format + " with " + request.alg() + ", not as " + line + " says");
+    if (subject != null || rule.format().isEmpty()) {
+      String approved = subject == null ? request.name() : subject.name();
+      require(
+          approved.equals(PendingRequests.printable(String.valueOf(item.input().getFileName()))),
+          Kind.ALTERED,
+          "it was approved under the name " + approved);
+    }
+  }
+
+  /** Returns the batches of good signatures, each of whose entries must be there, in its place. */
+  private List<SignedRequest> release(List<Checked> all) throws IOException {
+    List<SignedRequest> batches = new ArrayList<>();
+    Iterator<Checked> checked = all.iterator();
+    for (List<ListedFiles.Item> items : files.byKey().values()) {
+      Optional<SignedRequest> batch =
+          EvidenceFiles.read(items.get(0).evidence())
+              .use()
+              .map(use -> JobFacts.unverified(use.parent()))
+              .filter(parent -> ReleasePart.of(parent.request()).isPresent());
+      require(batch.isPresent(), Kind.ALTERED, items.get(0).result() + " is part of no release");
+      for (int slot = 0; slot < items.size(); slot++) {
+        requirePlace(checked.next(), batch.orElseThrow(), items, slot);
+      }
+      batches.add(batch.orElseThrow());
+    }
+    int count = ReleasePart.of(batches.get(0).request()).orElseThrow().count();
+    require(
+        batches.size() >= count,
+        Kind.INCOMPLETE,
+        "the release has " + count + " keys, and the list only " + batches.size());
+    try {
+      return ReleasePart.whole(batches);
+    } catch (EvidenceException e) {
+      throw new VerificationException(Kind.ALTERED, "NOT ACCEPTED: " + e.getMessage());
+    }
+  }
+
+  private static void requirePlace(
+      Checked one, SignedRequest batch, List<ListedFiles.Item> items, int slot) {
+    Optional<EvidenceReport.Cover> cover =
+        one.verdict()
+            .evidence()
+            .flatMap(EvidenceReport::cover)
+            .filter(found -> found.request().equals(batch.id().hex()));
+    require(
+        cover.isPresent(),
+        Kind.ALTERED,
+        one.item().result() + " and " + items.get(0).result() + " belong to different releases");
+    require(
+        cover.orElseThrow().count() <= items.size(),
+        Kind.INCOMPLETE,
+        "the release has %s signatures of key %s, and the list finds only %s: restore the other inputs"
+            .formatted(cover.orElseThrow().count(), batch.request().key(), items.size()));
+    require(
+        cover.orElseThrow().number() == slot + 1,
+        Kind.ALTERED,
+        one.item().result() + " has another place in the release: a file was moved or copied");
+  }
+
+  private static void require(boolean holds, Kind kind, String otherwise) {
+    if (!holds) {
+      throw new VerificationException(kind, "NOT ACCEPTED: " + SafeText.line(otherwise));
+    }
+  }
+}

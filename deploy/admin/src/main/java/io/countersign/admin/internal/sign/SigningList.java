@@ -1,0 +1,85 @@
+package io.countersign.admin.internal.sign;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.client.FileFormat;
+import io.countersign.client.internal.PendingFile;
+import io.countersign.client.internal.formats.RawSubject;
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A project's file that says what is signed, in which format and with which key.
+ *
+ * @param from the directory of the inputs
+ * @param to the directory of the results
+ * @param consoles the addresses at which people approve
+ * @param after the file that holds the id of the previous round
+ */
+public record SigningList(
+    Path file,
+    Path from,
+    Path to,
+    Path evidence,
+    List<String> consoles,
+    Optional<Path> after,
+    List<Rule> rules) {
+
+  /**
+   * The signing of some files.
+   *
+   * @param patterns each with its line
+   * @param format without certificates; empty for a raw signature
+   * @param algorithm empty if the rule names neither scheme nor hash
+   */
+  public record Rule(
+      int line,
+      Map<String, Integer> patterns,
+      String key,
+      Optional<FileFormat> format,
+      Optional<SignatureAlgorithm> algorithm,
+      Optional<Path> certificate) {
+    String formatName() {
+      return format.map(FileFormat::name).orElse(RawSubject.FORMAT);
+    }
+
+    Optional<String> option(String name) {
+      return format.flatMap(one -> Optional.ofNullable(one.options().get(name)));
+    }
+  }
+
+  /**
+   * Reads a list, and none of the files that it signs.
+   *
+   * @throws AdminException that names the line of a mistake
+   */
+  public static SigningList read(Path file) {
+    return new SigningListReader(file).read();
+  }
+
+  /** Returns the directory that keeps the requests while people decide. */
+  public Path pending() {
+    return Path.of(file + PendingFile.SUFFIX);
+  }
+
+  /** Returns the file that takes the id of a list's finished release. */
+  static Path receipt(Path list, Path evidence) {
+    return evidence.resolve(list.getFileName() + ".release");
+  }
+
+  Path receipt() {
+    return receipt(file, evidence);
+  }
+
+  static AdminException mistake(Path file, int line, Reason reason, String what) {
+    return new AdminException(reason, file + ", line " + line + ": " + SafeText.line(what));
+  }
+
+  AdminException mistake(int line, String what) {
+    return mistake(file, line, Reason.LOCAL, what);
+  }
+}

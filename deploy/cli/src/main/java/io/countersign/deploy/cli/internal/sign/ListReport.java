@@ -1,0 +1,137 @@
+package io.countersign.deploy.cli.internal.sign;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.sign.ListSigning;
+import io.countersign.admin.internal.sign.ListVerification;
+import io.countersign.admin.internal.sign.ListedFiles;
+import io.countersign.admin.internal.sign.SigningList;
+import io.countersign.deploy.cli.internal.sign.SeveralFilesReport.FileResult;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
+import io.countersign.deploy.review.internal.SafeText;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** The printed results of {@code sign --list} and {@code verify --list}. */
+final class ListReport {
+  /** The verdict on one file, as printed in JSON. */
+  record Verdict(String file, String signature, int exit, String detail) {}
+
+  private ListReport() {}
+
+  /** Prints the state of a release, and returns the exit code. */
+  static int signed(ListedFiles files, ListSigning.Result release, boolean json) {
+    List<FileResult> results =
+        release.files().isEmpty()
+            ? files.all().stream().map(ListReport::alreadySigned).toList()
+            : release.files().stream().map(SeveralFilesReport::describe).toList();
+    int exit = SeveralFilesReport.exit(results);
+    String id = release.batches().get(0).id();
+    SigningList list = files.list();
+    List<String> links = list.consoles().stream().map(at -> at + "/#/request/" + id).toList();
+    String detail =
+        exit == 0
+            ? "release %s %s signed: the results are in %s, and their evidence in %s"
+                .formatted(
+                    release.release(),
+                    release.files().isEmpty() ? "was already" : "is",
+                    folder(list.to()),
+                    folder(list.evidence()))
+            : problems(results);
+    detail.lines().forEach(Console::say);
+    if (release.batches().stream().anyMatch(batch -> batch.state().equals("collecting"))) {
+      Console.say(
+          "approvers run: countersign approve " + id + " --document " + folder(list.from()));
+      links.forEach(link -> Console.say("or open " + link));
+    }
+    if (json) {
+      Map<String, Object> result = new LinkedHashMap<>();
+      result.put("exit", exit);
+      result.put("id", id);
+      result.put("release", release.release());
+      result.put("detail", detail);
+      result.put("links", links);
+      result.put("from", folder(list.from()));
+      result.put("to", folder(list.to()));
+      result.put("evidence", folder(list.evidence()));
+      result.put("pending", folder(list.pending()));
+      result.put("batches", release.batches());
+      result.put("files", results);
+      Console.json(result);
+    } else if (exit == 0) {
+      results.forEach(one -> Console.print(SafeText.line(one.signature())));
+    } else {
+      Console.print(id);
+    }
+    return exit;
+  }
+
+  private static FileResult alreadySigned(ListedFiles.Item item) {
+    return new FileResult(
+        item.input().toString(),
+        0,
+        "",
+        item.result().toString(),
+        item.evidence().toString(),
+        item.input() + " was already signed");
+  }
+
+  /** Returns a line for each cause, which names the file if it has only one. */
+  private static String problems(List<FileResult> results) {
+    return results.stream()
+        .filter(one -> one.exit() != 0)
+        .collect(Collectors.groupingBy(FileResult::detail, LinkedHashMap::new, Collectors.toList()))
+        .values()
+        .stream()
+        .map(same -> (same.size() == 1 ? same.get(0).file() + ": " : "") + same.get(0).detail())
+        .map(SafeText::line)
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static String folder(Path path) {
+    return path.toString().isEmpty() ? "." : path.toString();
+  }
+
+  /** Prints the verdict on a list, and returns the exit code. */
+  static int verified(ListVerification.Result found, boolean json) {
+    List<Verdict> verdicts = found.files().stream().map(ListReport::verdict).toList();
+    long bad = verdicts.stream().filter(one -> one.exit() != 0).count();
+    int exit = exit(found.failure());
+    String detail =
+        bad > 0
+            ? "NOT ACCEPTED: " + bad + " of " + verdicts.size() + " signatures failed"
+            : found
+                .failure()
+                .map(FailureHandler::sentence)
+                .orElse("release " + found.release() + " is whole, and every signature is good");
+    if (json) {
+      Map<String, Object> result = new LinkedHashMap<>();
+      result.put("exit", exit);
+      result.put("good", exit == 0);
+      result.put("detail", detail);
+      result.put("release", found.release());
+      result.put("files", verdicts);
+      Console.json(result);
+    } else {
+      verdicts.forEach(one -> Console.print(SafeText.line(one.signature()) + ": " + one.detail()));
+      Console.print(detail);
+    }
+    return exit;
+  }
+
+  private static Verdict verdict(ListVerification.Checked one) {
+    return new Verdict(
+        one.item().input().toString(),
+        one.item().result().toString(),
+        exit(one.verdict().failure()),
+        one.verdict().sentence());
+  }
+
+  private static int exit(Optional<AdminException> failure) {
+    return failure.map(cause -> FailureHandler.exit(cause).code()).orElse(0);
+  }
+}

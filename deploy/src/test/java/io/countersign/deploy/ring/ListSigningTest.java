@@ -1,0 +1,195 @@
+package io.countersign.deploy.ring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.file.VerificationException;
+import io.countersign.admin.internal.file.VerificationException.Kind;
+import io.countersign.admin.internal.session.OidcSession;
+import io.countersign.admin.internal.session.SigningSession;
+import io.countersign.admin.internal.sign.Demands;
+import io.countersign.admin.internal.sign.ListSigning;
+import io.countersign.admin.internal.sign.ListVerification;
+import io.countersign.admin.internal.sign.ListedFiles;
+import io.countersign.admin.internal.sign.SeveralFiles;
+import io.countersign.admin.internal.sign.SigningList;
+import io.countersign.client.SigningOptions;
+import io.countersign.protocol.internal.record.TrustAnchor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Signs and verifies lists with the real client, on a ring of real nodes in one process. */
+@Tag("slow")
+class ListSigningTest {
+  private static final AtomicInteger POSTS = new AtomicInteger();
+  private static final String RULES =
+      """
+      { files = "**/*.txt", key = main }
+      { files = a.txt, key = main, as = openpgp }
+      """;
+
+  private static ServedRing ring;
+  private static volatile boolean hidesEvidence;
+
+  @TempDir Path folder;
+
+  @BeforeAll
+  static void start(@TempDir Path home) throws Exception {
+    ring =
+        new ServedRing(
+            home,
+            api ->
+                request -> {
+                  POSTS.addAndGet(request.method().value().equals("POST") ? 1 : 0);
+                  boolean hidden = hidesEvidence && request.getUri().path().endsWith("/evidence");
+                  return api.to(hidden ? request.withUri("/v1/nothing") : request);
+                });
+  }
+
+  @AfterAll
+  static void end() {
+    ring.close();
+  }
+
+  @BeforeEach
+  void build() throws IOException {
+    hidesEvidence = false;
+    Files.createDirectories(folder.resolve("dist/x"));
+    write("dist/a.txt", "one");
+    write("dist/x/a.txt", "two");
+  }
+
+  private Path write(String name, String text) throws IOException {
+    return Files.writeString(folder.resolve(name), text.replace("DIR", folder.toString()));
+  }
+
+  private ListedFiles list(String rules) throws IOException {
+    return list("signing.conf", "from = \"DIR/dist\"", rules);
+  }
+
+  private ListedFiles list(String name, String settings, String rules) throws IOException {
+    String text =
+        settings + ", to = \"DIR/signed\", evidence = \"DIR/evidence\"\nsign = [\n" + rules + "]";
+    return ListedFiles.of(SigningList.read(write(name, text)));
+  }
+
+  private static ListSigning.Result sign(ListedFiles files, boolean force) throws Exception {
+    SigningSession session = new OidcSession(ring.access, Listener.SILENT);
+    return new ListSigning(session, files, SigningOptions.DEFAULT, force, List.of())
+        .run(ServedRing.TIMEOUT);
+  }
+
+  private static ListSigning.Result sign(ListedFiles files) throws Exception {
+    return sign(files, /* force= */ false);
+  }
+
+  private static ListVerification.Result verify(ListedFiles files, String... demands)
+      throws IOException {
+    return new ListVerification(
+            files, TrustAnchor.of(ring.made.pin()), new Demands(List.of(demands)))
+        .run();
+  }
+
+  private static void assertFails(ListVerification.Result result, Kind kind, String cause) {
+    assertThat(result.failure().orElseThrow())
+        .hasMessageContaining(cause)
+        .isInstanceOfSatisfying(
+            VerificationException.class, e -> assertThat(e.kind()).isEqualTo(kind));
+  }
+
+  @Test
+  void aReleaseIsSignedOnceAndVerifiesOnlyAsAWhole() throws Exception {
+    ListSigning.Result signed = sign(list(RULES));
+    assertThat(verify(list(RULES), "key=main").failure()).as("%s", signed).isEmpty();
+    assertThat(folder.resolve("signing.conf.pending")).doesNotExist();
+    POSTS.set(0);
+    assertThat(sign(list(RULES)).batches()).isEqualTo(signed.batches());
+    assertThat(POSTS).hasValue(0);
+
+    assertFails(verify(list(RULES), "format=raw"), Kind.UNMET, "format=raw");
+    assertFails(verify(list(RULES.replace("main", "other"))), Kind.WRONG_KEY, "names other");
+    assertFails(verify(list(RULES.replace("**/", ""))), Kind.INCOMPLETE, "finds only 2");
+    write("dist/b.txt", "one");
+    assertFails(verify(list(RULES)), Kind.INCOMPLETE, "b.txt.sig is missing");
+    Files.copy(folder.resolve("signed/a.txt.sig"), folder.resolve("signed/b.txt.sig"));
+    Files.copy(
+        folder.resolve("evidence/a.txt.sig.evidence"),
+        folder.resolve("evidence/b.txt.sig.evidence"));
+    assertFails(verify(list(RULES)), Kind.ALTERED, "under the name a.txt");
+  }
+
+  @Test
+  void aGoodSignatureOfAnotherReleaseIsRefused() throws Exception {
+    sign(list(RULES));
+    Path evidence = folder.resolve("evidence/x/a.txt.sig.evidence");
+    byte[] earlier = Files.readAllBytes(evidence);
+    write("dist/a.txt", "three");
+    assertThatThrownBy(() -> sign(list(RULES))).hasMessageContaining("--force");
+    sign(list(RULES), /* force= */ true);
+    assertThat(verify(list(RULES)).failure()).isEmpty();
+    Files.write(evidence, earlier);
+    assertFails(verify(list(RULES)), Kind.ALTERED, "different releases");
+  }
+
+  @Test
+  void anUnfinishedReleaseResumesOnlyWithTheSameFiles() throws Exception {
+    String one = "{ files = a.txt, key = main, as = sshsig, namespace = git }";
+    hidesEvidence = true;
+    ListSigning.Result first = sign(list(one));
+    assertThat(first.files()).hasOnlyElementsOfType(SeveralFiles.Failed.class);
+    hidesEvidence = false;
+    assertThatThrownBy(() -> sign(list(one.replace("git", "file"))))
+        .hasMessageContaining("changed since");
+    write("dist/a.txt", "other");
+    assertThatThrownBy(() -> sign(list(one))).hasMessageContaining("changed since");
+    write("dist/a.txt", "one");
+    assertThat(sign(list(one)).batches()).isEqualTo(first.batches());
+    assertThat(verify(list(one)).failure()).isEmpty();
+  }
+
+  @Test
+  void aSecondRoundNamesTheFirst() throws Exception {
+    ListedFiles first = list(RULES);
+    Files.createDirectories(folder.resolve("signed"));
+    write("signed/SUMS", "sums");
+    ListedFiles second =
+        list(
+            "sums.conf",
+            "from = \"DIR/signed\", after = \"DIR/signing.conf\"",
+            "{ files = SUMS, key = main }");
+    assertThatThrownBy(() -> sign(second)).hasMessageContaining("collect the previous round");
+    String id = sign(first).release();
+    sign(second);
+    assertThat(verify(second).batches().get(0).request().name()).endsWith(" after " + id);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "key = mian, as = sigstore",
+        "key = swa, as = sigstore",
+        "key = main, as = rpm",
+        "key = main, as = dsse",
+        "key = main, as = minisign",
+        "key = main, as = cms, certificate = none.pem"
+      })
+  void aMistakeFailsBeforeAnybodyIsAsked(String settings) {
+    POSTS.set(0);
+    assertThatThrownBy(() -> sign(list(RULES + "{ files = a.txt, " + settings + " }")))
+        .hasMessageContainingAll("signing.conf, line 5", "a.txt");
+    assertThat(POSTS).hasValue(0);
+    assertThat(folder.resolve("signing.conf.pending")).doesNotExist();
+  }
+}
