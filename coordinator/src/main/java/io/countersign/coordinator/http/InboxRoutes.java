@@ -140,6 +140,7 @@ final class InboxRoutes {
         path("content", () -> read(request, caller -> content(id, caller))),
         path("crl", () -> read(request, caller -> newestCrl(id, caller))),
         path("revoked", () -> read(request, caller -> revoked(id, caller))),
+        path("release", () -> read(request, caller -> release(id, caller))),
         path("approval", () -> onPost(() -> readDecision(request, card, id, Approval.TYPE))),
         path("dissent", () -> onPost(() -> readDecision(request, card, id, Dissent.TYPE))));
   }
@@ -234,6 +235,12 @@ final class InboxRoutes {
                 authority.revoked(
                     setup.ring().key(found.view().key()).orElseThrow(),
                     found.content().orElse(Octets.EMPTY)));
+  }
+
+  private CompletionStage<HttpResponse> release(String id, Caller caller) {
+    return visible(caller)
+        .thenCompose(inbox -> new ReleaseLookup(asker).find(id, inbox))
+        .thenApply(Routes::ok);
   }
 
   private CompletionStage<HttpResponse> readDecision(

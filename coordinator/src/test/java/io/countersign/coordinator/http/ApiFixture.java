@@ -10,6 +10,7 @@ import akka.stream.javadsl.Tcp.ServerBinding;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.FakeNet;
+import io.countersign.coordinator.MandateSamples;
 import io.countersign.coordinator.MemoryRecords;
 import io.countersign.coordinator.TestCoordinator;
 import io.countersign.coordinator.internal.ca.CaService;
@@ -26,7 +27,11 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.request.Batch;
+import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.internal.sealed.SealedSender;
+import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -154,6 +159,21 @@ final class ApiFixture {
             coordinator.system().scheduler())
         .toCompletableFuture()
         .get();
+  }
+
+  /** Submits a batch that claims a place in a release of two, whose id repeats a digit. */
+  SignedRequest submitPart(String release, int position, String after) throws Exception {
+    TestMandates mandates = new TestMandates(made, Instant.now());
+    Mandate batch = mandates.batch("file");
+    TestMandates.Draft draft =
+        mandates.use(
+            batch, new ReleasePart(release.repeat(32), position, 2, after.repeat(32)).name());
+    draft.purpose = Batch.PURPOSE;
+    draft.nonce = "0".repeat(32);
+    draft.content = batch.content();
+    SignedRequest signed = draft.sign();
+    send("/v1/requests", MandateSamples.body(signed, batch.content(), Map.of()), "");
+    return signed;
   }
 
   /** Has the routes see these versions of the nodes. */

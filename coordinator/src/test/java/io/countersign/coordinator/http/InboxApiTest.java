@@ -151,6 +151,25 @@ class InboxApiTest {
         api.call(ADA, path + "/approval", api.approval(ADA, request)), 422, "approval:refused");
   }
 
+  @Test
+  void givesAReleaseAndItsPreviousRoundOnlyToItsApprovers() throws Exception {
+    SignedRequest before = api.submitPart("a", 1, "");
+    SignedRequest first = api.submitPart("b", 1, "a");
+    SignedRequest second = api.submitPart("b", 2, "a");
+    String path = "/v1/inbox/" + first.id().hex() + "/release";
+    api.settle();
+
+    var answer = json(api.call(ADA, path, ""));
+
+    assertThat(answer.get("parts"))
+        .map(text -> text.asText())
+        .containsExactlyInAnyOrder(first.jws().text(), second.jws().text());
+    assertThat(answer.get("previous"))
+        .map(text -> text.asText())
+        .containsExactly(before.jws().text());
+    assertProblem(api.call(TestRing.OUTSIDER, path, ""), 404, "no release");
+  }
+
   /** Approvers of another owner at the same device do not see the request either. */
   @ParameterizedTest
   @ValueSource(strings = {TestRing.OUTSIDER, TestRing.GUEST})
