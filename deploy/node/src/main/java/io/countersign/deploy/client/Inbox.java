@@ -11,6 +11,7 @@ import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.history.HistoryPage;
 import io.countersign.coordinator.internal.history.HistoryQuery;
+import io.countersign.coordinator.internal.request.ReleaseView;
 import io.countersign.deploy.client.internal.CardCalls;
 import io.countersign.deploy.client.internal.CardConnection;
 import io.countersign.deploy.client.internal.ChainedView;
@@ -171,6 +172,11 @@ public final class Inbox {
     return find(PATH + "/" + id + "/revoked")
         .map(body -> read(body, CrlContext.Revoked.class).certificates())
         .orElse(List.of());
+  }
+
+  /** Returns the batches of a request's release, unverified. The type is internal. */
+  public Optional<ReleaseView> release(String id) throws InterruptedException {
+    return find(PATH + "/" + id + "/release").map(body -> read(body, ReleaseView.class));
   }
 
   /** Returns the text with this SHA-256 that a record names, if the coordinator has it. */

@@ -157,6 +157,11 @@ public final class Approver implements AutoCloseable {
     }
   }
 
+  /** Returns an approver for a further decision with the same card, which this one still owns. */
+  Approver again() {
+    return new Approver(ring, card, inbox, records, () -> {});
+  }
+
   public String name() {
     return card.name();
   }

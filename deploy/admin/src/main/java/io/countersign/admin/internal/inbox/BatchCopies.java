@@ -138,7 +138,7 @@ final class BatchCopies {
   }
 
   /** Lists the files by name. The requester chose the entries' names, so none is used as a path. */
-  private static Map<String, Set<Path>> files(Path directory) throws IOException {
+  static Map<String, Set<Path>> files(Path directory) throws IOException {
     Map<String, Set<Path>> byName = new HashMap<>();
     try (Stream<Path> walk = Files.walk(directory.toRealPath())) {
       Iterator<Path> paths = walk.iterator();

@@ -51,6 +51,16 @@ public final class DocumentCheck {
     this.full = full;
   }
 
+  /** Returns a check of another request against the same copies. */
+  DocumentCheck again() {
+    return new DocumentCheck(document, full);
+  }
+
+  /** Returns the directory of the own copies, if one is named. */
+  Optional<Path> directory() {
+    return document.isEmpty() || isGiven() ? Optional.empty() : Optional.of(Path.of(document));
+  }
+
   /**
    * Returns the verified document, if the approver or the coordinator has it and it is not too
    * large.
@@ -155,7 +165,7 @@ public final class DocumentCheck {
     return match;
   }
 
-  private static KeyFacts keyOf(Approver person, SigningRequest asked) throws InterruptedException {
+  static KeyFacts keyOf(Approver person, SigningRequest asked) throws InterruptedException {
     Ring.KeySet key =
         person
             .ring()

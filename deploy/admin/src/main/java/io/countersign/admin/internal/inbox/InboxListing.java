@@ -10,13 +10,18 @@ import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.ApprovalProgress;
 import io.countersign.deploy.review.internal.FileClaim;
 import io.countersign.deploy.review.internal.Headline;
+import io.countersign.deploy.review.internal.Release;
+import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.subject.NamedFile;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,13 +32,15 @@ import java.util.Optional;
  *
  * @param failed the ids of the requests that failed verification, and are left out
  * @param rehearsal whether a rehearsal waits for the card
+ * @param releases the verified releases, by the id of each of their batches
  */
 public record InboxListing(
     String approver,
     List<Entry> requests,
     List<String> failed,
     boolean rehearsal,
-    List<DelegationView> delegations) {
+    List<DelegationView> delegations,
+    Map<String, Release> releases) {
   /** Each request that is verified costs a signature by the card, which may take a second. */
   private static final int MOST_VERIFIED = 25;
 
@@ -58,6 +65,16 @@ public record InboxListing(
       return headline.isPresent();
     }
 
+    private List<String> details() {
+      List<String> lines = new ArrayList<>();
+      file.ifPresent(one -> lines.add(SafeText.line("  file      as stated: " + one.text())));
+      remarks.forEach(line -> lines.add("  " + line));
+      for (DelegationView one : others) {
+        lines.add(SafeText.line("  decide with --for " + one.principal() + ": " + one.text()));
+      }
+      return lines;
+    }
+
     private ObjectNode json() {
       ObjectNode json = Sheet.json(summary);
       headline.ifPresent(one -> json.putPOJO("headline", one));
@@ -76,6 +93,7 @@ public record InboxListing(
       throws InterruptedException {
     List<Entry> entries = new ArrayList<>();
     List<String> failed = new ArrayList<>();
+    Map<String, Release> releases = new HashMap<>();
     int verified = 0;
     Seats seats = new Seats(person.name(), person.ring(), person.delegations());
     for (RequestView view : person.inbox().list()) {
@@ -112,12 +130,14 @@ public record InboxListing(
                 .toList();
         boolean own = seats.awaitsOwn(view) && !earlier.preclude(person.name(), person.name());
         if (all || own || !open.isEmpty()) {
+          List<String> remarks = new ArrayList<>(remarks(person.ring(), asked));
+          remarks.addAll(addRelease(person, asked.signed(), releases));
           entries.add(
               new Entry(
                   summary,
                   Optional.of(headline(person, asked)),
                   new FileClaim(asked.signed().request(), Optional.empty()).file(),
-                  remarks(person.ring(), asked),
+                  remarks,
                   open));
         }
       } catch (EvidenceException e) {
@@ -128,7 +148,25 @@ public record InboxListing(
       }
     }
     return new InboxListing(
-        person.name(), entries, failed, awaitsRehearsal(person), seats.delegations());
+        person.name(), entries, failed, awaitsRehearsal(person), seats.delegations(), releases);
+  }
+
+  /** Adds the release of a batch if it is whole, and otherwise returns a warning. */
+  private static List<String> addRelease(
+      Approver person, SignedRequest signed, Map<String, Release> releases)
+      throws InterruptedException {
+    if (releases.containsKey(signed.id().hex())) {
+      return List.of();
+    }
+    try {
+      ReleaseFinder.offered(person, signed)
+          .map(offered -> Release.of(signed, ReleaseFinder.parse(offered.parts())))
+          .ifPresent(
+              release -> release.parts().forEach(part -> releases.put(part.id().hex(), release)));
+      return List.of();
+    } catch (EvidenceException e) {
+      return Review.warningRows(ReleaseFinder.defect(e));
+    }
   }
 
   /** Fetches the content only if it can say more than the request does. */
@@ -172,18 +210,20 @@ public record InboxListing(
     }
   }
 
+  /** Returns the list, in which the batches of a verified release are one entry. */
   public List<String> lines() {
-    List<String> lines = new ArrayList<>();
+    Map<String, List<Entry>> grouped = new LinkedHashMap<>();
     for (Entry entry : requests) {
-      lines.add(
-          entry.summary().line(entry.headline()) + (entry.verified() ? "" : " (not verified)"));
-      entry
-          .file()
-          .ifPresent(file -> lines.add(SafeText.line("  file      as stated: " + file.text())));
-      entry.remarks().forEach(line -> lines.add("  " + line));
-      for (DelegationView one : entry.others()) {
-        lines.add(SafeText.line("  decide with --for " + one.principal() + ": " + one.text()));
-      }
+      String first =
+          releaseOf(entry)
+              .map(release -> release.parts().get(0).id().hex())
+              .orElse(entry.summary().id());
+      grouped.computeIfAbsent(first, unused -> new ArrayList<>()).add(entry);
+    }
+    List<String> lines = new ArrayList<>();
+    for (List<Entry> group : grouped.values()) {
+      lines.add(firstLine(group));
+      group.stream().flatMap(entry -> entry.details().stream()).distinct().forEach(lines::add);
     }
     if (rehearsal) {
       lines.add(
@@ -192,10 +232,41 @@ public record InboxListing(
     return lines;
   }
 
+  /** A release shows the id and state of its first undecided batch. */
+  private String firstLine(List<Entry> group) {
+    Entry lead =
+        group.stream()
+            .min(
+                Comparator.comparing(
+                        (Entry one) -> !one.summary().decision().equals(RequestSummary.OPEN))
+                    .thenComparing(one -> one.summary().name()))
+            .orElseThrow();
+    return releaseOf(lead)
+        .map(release -> lead.summary().line(release))
+        .orElseGet(
+            () ->
+                lead.summary().line(lead.headline()) + (lead.verified() ? "" : " (not verified)"));
+  }
+
+  private Optional<Release> releaseOf(Entry entry) {
+    return Optional.ofNullable(releases.get(entry.summary().id()));
+  }
+
+  private ObjectNode json(Entry entry) {
+    ObjectNode json = entry.json();
+    releaseOf(entry)
+        .ifPresent(
+            release ->
+                json.putObject("release")
+                    .put("id", release.id())
+                    .putPOJO("headline", release.headline()));
+    return json;
+  }
+
   public Map<String, Object> json() {
     Map<String, Object> result = new LinkedHashMap<>();
     result.put("agent", approver);
-    result.put("requests", requests.stream().map(Entry::json).toList());
+    result.put("requests", requests.stream().map(this::json).toList());
     result.put("failed", failed);
     result.put("rehearsal", rehearsal);
     result.put("delegations", delegations);

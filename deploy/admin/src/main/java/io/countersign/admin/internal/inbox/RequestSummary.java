@@ -4,6 +4,7 @@ import io.countersign.client.internal.CheckCodes;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.review.internal.Headline;
 import io.countersign.deploy.review.internal.KeyNames;
+import io.countersign.deploy.review.internal.Release;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.ceremony.HashWords;
 import io.countersign.protocol.evidence.Ring;
@@ -180,14 +181,27 @@ public record RequestSummary(
                         ? text
                         : text + "; " + plain)
             .orElse(plain);
+    return line(lead, length(), KeyNames.of(key));
+  }
+
+  /** Formats the line for the release that this batch belongs to. */
+  String line(Release release) {
+    int count = release.parts().size();
+    return line(
+        release.headline().text(),
+        count + (count == 1 ? " batch" : " batches"),
+        ReleaseSheet.keys(release.keys()));
+  }
+
+  private String line(String lead, String extent, String keys) {
     return SafeText.line(
         "%s  %-8s  %s, %s, %s, asked by %s, until %s, %s"
             .formatted(
                 id,
                 decision,
                 lead,
-                length(),
-                KeyNames.of(key),
+                extent,
+                keys,
                 requester,
                 Instant.ofEpochSecond(notAfter),
                 stateText()));

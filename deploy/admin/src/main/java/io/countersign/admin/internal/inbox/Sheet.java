@@ -46,6 +46,7 @@ public record Sheet(
     Optional<CopyComparison> match,
     Map<String, List<String>> follows,
     Optional<Seen> seen) {
+  static final String CLAIMS = "The rest is the coordinator's claim:";
 
   public static Sheet of(Approver person, Approver.VerifiedRequest asked) {
     return new Sheet(
@@ -86,9 +87,24 @@ public record Sheet(
     lines.addAll(RequesterLines.of(asked.signed()));
     lines.addAll(RequestLinks.of(asked.signed()).lines());
     lines.addAll(summary().signedLines());
-    linkedPerson()
-        .ifPresent(name -> lines.add("linked to " + name + ", who controls that requester"));
-    lines.addAll(new FileClaim(request(), match).lines());
+    lines.addAll(linkLines());
+    lines.addAll(contentLines());
+    lines.addAll(summary().hashLines());
+    lines.add(CLAIMS);
+    lines.addAll(claimedLines());
+    return lines;
+  }
+
+  List<String> linkLines() {
+    return linkedPerson()
+        .map(name -> "linked to " + name + ", who controls that requester")
+        .stream()
+        .toList();
+  }
+
+  /** Returns the verified lines on the content, and on the approvals of it. */
+  List<String> contentLines() {
+    List<String> lines = new ArrayList<>(new FileClaim(request(), match).lines());
     review.ifPresent(content -> lines.addAll(content.lines()));
 
     authority.ifPresent(
@@ -113,9 +129,11 @@ public record Sheet(
         .forEach(
             (author, text) -> lines.add("comment   " + author + " says: " + SafeText.quoted(text)));
     SeenText.lines(seenByOthers()).forEach(line -> lines.add("seen      " + line));
-    lines.addAll(summary().hashLines());
-    lines.add("The rest is the coordinator's claim:");
-    lines.addAll(standing().lines());
+    return lines;
+  }
+
+  List<String> claimedLines() {
+    List<String> lines = new ArrayList<>(standing().lines());
     lines.addAll(summary().claimedLines());
     GrantUses.of(asked.shown().view()).ifPresent(uses -> lines.add("used      " + uses));
     String decision = summary().decision();
@@ -200,7 +218,7 @@ public record Sheet(
     return effects().ofRefusing();
   }
 
-  private String approving() {
+  String approving() {
     return authority
             .filter(right -> right.need() > 1)
             .map(right -> "once " + right.need() + " delegates have signed, ")
@@ -212,7 +230,7 @@ public record Sheet(
     return new Effects(ring, request(), asked.shown().view(), agent);
   }
 
-  private Headline headline() {
+  Headline headline() {
     return review.flatMap(Review::headline).orElseGet(() -> Headline.of(request()));
   }
 
@@ -291,7 +309,7 @@ public record Sheet(
     return warnings;
   }
 
-  private ApprovalProgress standing() {
+  ApprovalProgress standing() {
     return ApprovalProgress.of(ring, request(), asked.shown().view());
   }
 }

@@ -2,6 +2,9 @@ package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.inbox.PreparedApproval;
+import io.countersign.admin.internal.inbox.ReleaseApproval;
+import io.countersign.admin.internal.inbox.ReleaseBatches;
+import io.countersign.admin.internal.inbox.Selection;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
@@ -84,23 +87,53 @@ public final class ApproveCommand implements Callable<Integer> {
     }
     Optional<String> principal = behalf.principal();
     try (Approver person = options.open()) {
-      PreparedApproval approval =
-          PreparedApproval.of(
-              person, person.toDecide(request, principal), document.check(), digest);
-      if (!options.json()) {
-        approval.sheet().lines().forEach(Console::say);
-      }
-      approval.requireShown();
-      if (!options.json() && (yes || terminal().isEmpty())) {
-        approval.sheet().checkLines().forEach(Console::say);
-      }
-      confirm(person.name(), approval.sheet().confirmation(), terminal());
-      return Decisions.report(
-          person,
-          approval.submit(validFor, comment, Console::say),
-          Statement.APPROVE,
-          options.json());
+      Selection selected = Selection.toDecide(person, request, principal);
+      return selected instanceof ReleaseBatches release
+          ? approve(person, release)
+          : approve(person, (Selection.Single) selected);
     }
+  }
+
+  private int approve(Approver person, Selection.Single single)
+      throws IOException, InterruptedException {
+    single.requireApprovable();
+    PreparedApproval approval =
+        PreparedApproval.of(person, single.asked(), document.check(), digest);
+    single.warningRows().forEach(Console::say);
+    show(approval.sheet().lines());
+    approval.requireShown();
+    ask(person, approval.sheet().checkLines(), approval.sheet().confirmation());
+    return Decisions.report(
+        person,
+        approval.submit(validFor, comment, Console::say),
+        Statement.APPROVE,
+        options.json());
+  }
+
+  private int approve(Approver person, ReleaseBatches release)
+      throws IOException, InterruptedException {
+    ReleaseApproval approval = new ReleaseApproval(release, document.check(), digest);
+    show(approval.sheet().lines());
+    approval.requireShown();
+    ask(person, approval.sheet().checkLines(), approval.sheet().confirmation());
+    return Decisions.report(
+        person,
+        approval.submit(validFor, comment, Console::say),
+        Statement.APPROVE,
+        options.json());
+  }
+
+  private void show(List<String> lines) {
+    if (!options.json()) {
+      lines.forEach(Console::say);
+    }
+  }
+
+  private void ask(Approver person, List<String> checked, List<String> recap) {
+    if (yes || terminal().isEmpty()) {
+      show(checked);
+    }
+    confirm(person.name(), recap, terminal());
   }
 
   @SuppressWarnings("SystemConsoleNull")

@@ -3,6 +3,9 @@ package io.countersign.deploy.cli.internal.inbox;
 import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.inbox.Decision;
 import io.countersign.admin.internal.inbox.Dissents;
+import io.countersign.admin.internal.inbox.ReleaseBatches;
+import io.countersign.admin.internal.inbox.ReleaseDecision;
+import io.countersign.admin.internal.inbox.Selection;
 import io.countersign.admin.internal.inbox.Sheet;
 import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
 import io.countersign.deploy.cli.ExitCode;
@@ -27,10 +30,32 @@ final class Decisions {
       throws InterruptedException {
     Optional<String> principal = behalf.principal();
     try (Approver person = options.open()) {
-      Decision decision =
-          Dissents.submit(person, person.toDecide(request, principal), act, reason, Console::say);
-      return report(person, decision, act, options.json());
+      Selection selected = Selection.toDecide(person, request, principal);
+      if (selected instanceof ReleaseBatches release) {
+        return report(
+            person,
+            ReleaseDecision.dissent(release, act, reason, Console::say),
+            act,
+            options.json());
+      }
+      Selection.Single single = (Selection.Single) selected;
+      single.warningRows().forEach(Console::say);
+      return report(
+          person,
+          Dissents.submit(person, single.asked(), act, reason, Console::say),
+          act,
+          options.json());
     }
+  }
+
+  /** Prints the decision on each batch of a release, and returns the exit code. */
+  static int report(Approver person, ReleaseDecision decision, String act, boolean json) {
+    if (json) {
+      Console.json(decision.json());
+    } else {
+      decision.batches().forEach(batch -> report(person, batch, act, /* json= */ false));
+    }
+    return (decision.isPending() ? ExitCode.PENDING : ExitCode.DONE).code();
   }
 
   /** Prints a decision and the request's new state, and returns the exit code. */
@@ -41,7 +66,7 @@ final class Decisions {
     } else if (decision.isPending()) {
       waiting(person, sheet, act, decision.signing());
     } else {
-      String behalf = person.authority().isPresent() ? " for " + person.principal() : "";
+      String behalf = sheet.authority().isPresent() ? " for " + sheet.agent() : "";
       Console.print(
           person.name() + " " + verb(decision, act) + " " + sheet.summary().id() + behalf);
       if (act.equals(Dissent.REFUSE) && !decision.signing().signed().isEmpty()) {
@@ -66,16 +91,16 @@ final class Decisions {
   private static void waiting(Approver person, Sheet sheet, String act, Outcome outcome) {
     Console.print(
         "%s signed to %s %s for %s"
-            .formatted(person.name(), act, sheet.summary().id(), person.principal()));
+            .formatted(person.name(), act, sheet.summary().id(), sheet.agent()));
     Console.say(
         outcome.others().size() < outcome.missing()
-            ? "too few other delegates are left, so only " + person.principal() + " can " + act
+            ? "too few other delegates are left, so only " + sheet.agent() + " can " + act
             : "%d more of %s must run: countersign %s %s --for %s"
                 .formatted(
                     outcome.missing(),
                     SafeText.line(String.join(", ", outcome.others())),
                     act.equals(Dissent.WITHDRAW) ? "request withdraw" : act,
                     sheet.summary().id(),
-                    person.principal()));
+                    sheet.agent()));
   }
 }

@@ -4,8 +4,10 @@ import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.inbox.DocumentCheck;
 import io.countersign.admin.internal.inbox.InboxListing;
+import io.countersign.admin.internal.inbox.ReleaseBatches;
+import io.countersign.admin.internal.inbox.ReleaseSheet;
+import io.countersign.admin.internal.inbox.Selection;
 import io.countersign.admin.internal.inbox.Sheet;
-import io.countersign.admin.internal.session.RequestIds;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -68,7 +70,7 @@ public final class InboxCommand implements Callable<Integer> {
       if (request.isEmpty()) {
         return list(person).code();
       }
-      show(person, target);
+      show(person, Selection.toRead(person, request), target);
     }
     return ExitCode.DONE.code();
   }
@@ -89,10 +91,28 @@ public final class InboxCommand implements Callable<Integer> {
     return listing.failed().isEmpty() ? ExitCode.DONE : ExitCode.INTEGRITY;
   }
 
-  private void show(Approver person, Optional<OutputFile> target)
+  private void show(Approver person, Selection selected, Optional<OutputFile> target)
       throws IOException, InterruptedException {
-    String id = RequestIds.resolve(request, person.inbox());
-    Approver.VerifiedRequest asked = person.asked(id);
+    if (selected instanceof Selection.Single single) {
+      single.warningRows().forEach(Console::say);
+      show(person, single.asked(), target);
+      return;
+    }
+    if (target.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "a release has no single document: leave out --output, and compare your copies with --document DIR");
+    }
+    ReleaseSheet sheet = ((ReleaseBatches) selected).read(document.check());
+    if (options.json()) {
+      Console.json(sheet.json());
+    } else {
+      sheet.lines().forEach(Console::print);
+    }
+  }
+
+  private void show(Approver person, Approver.VerifiedRequest asked, Optional<OutputFile> target)
+      throws IOException, InterruptedException {
     DocumentCheck check = document.check();
     Optional<Octets> content = check.available(person, asked);
     if (target.isPresent()) {
