@@ -8,8 +8,8 @@ import io.countersign.coordinator.internal.notice.Announcement;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NotifyConfig;
+import io.countersign.deploy.notify.internal.ReleaseNotices.Draft;
 import io.countersign.protocol.evidence.Json;
-import io.countersign.protocol.evidence.SignedRequest;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -19,10 +19,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +44,10 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
   private static final int CAPACITY = 1024;
   private static final String WHAT = "a notification";
 
+  /** The longest time for which a batch's notice waits for the rest of its release. */
+  private static final int RELEASE_SECONDS = 20;
+
+  private final ReleaseNotices releases = new ReleaseNotices(this::sendLater);
   private final Path directory;
   private final List<Duration> pauses;
   private final Webhook webhook;
@@ -86,22 +94,61 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
     Announcement first = new Announcement(announcement.people(), 0, announcement.mayBeRepeat());
     dispatch(
         config ->
-            unsent(config, request, config.reminders() ? announcement : first).forEach(this::send));
+            submit(config, draft(config, request, config.reminders() ? announcement : first)));
   }
 
   @Override
   public void refused(AnnouncedRequest request, AnnouncedRefusal refusal, Set<String> people) {
     dispatch(
         config ->
-            messages(config, writer.refusal(request, refusal, people, config.consoles()))
-                .forEach(this::send));
+            submit(
+                config,
+                new Draft(
+                    request.signed(),
+                    writer.refusal(request, refusal, people, config.consoles()),
+                    Optional.empty())));
   }
 
   @Override
   public void ended(AnnouncedRequest request, String state, String reason) {
     dispatch(
         config ->
-            messages(config, writer.ended(request.signed(), state, reason)).forEach(this::send));
+            submit(
+                config,
+                new Draft(
+                    request.signed(),
+                    writer.ended(request.signed(), state, reason),
+                    Optional.empty())));
+  }
+
+  Draft draft(NotifyConfig config, AnnouncedRequest request, Announcement announcement)
+      throws InterruptedException {
+    return new Draft(
+        request.signed(),
+        writer.waiting(request, announcement, config.consoles()),
+        Optional.of(announcement));
+  }
+
+  private void submit(NotifyConfig config, Draft draft) {
+    sendAll(config, releases.add(draft));
+  }
+
+  private void sendLater(List<Object> group) {
+    CompletableFuture.delayedExecutor(RELEASE_SECONDS, TimeUnit.SECONDS, Runnable::run)
+        .execute(
+            () ->
+                offer(
+                    notices,
+                    "anyone",
+                    () -> {
+                      // The group leaves the memory even if the settings have become unreadable.
+                      List<List<Draft>> due = releases.due(group);
+                      dispatch(config -> sendAll(config, due));
+                    }));
+  }
+
+  private void sendAll(NotifyConfig config, List<List<Draft>> groups) {
+    groups.forEach(group -> unsent(config, group).forEach(this::send));
   }
 
   private void dispatch(Dispatch dispatch) {
@@ -121,26 +168,31 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
   }
 
   /** Returns the messages that were not delivered before a restart. Delivering one records that. */
-  List<Message> unsent(NotifyConfig config, AnnouncedRequest request, Announcement announcement)
-      throws InterruptedException {
-    SignedRequest signed = request.signed();
-    Notice notice = writer.waiting(request, announcement, config.consoles());
-    Set<String> delivered = announcement.mayBeRepeat() ? receipts.of(signed) : Set.of();
+  List<Message> unsent(NotifyConfig config, List<Draft> group) {
+    Notice notice = ReleaseNotices.joined(group);
+    List<Announcement> announcements =
+        group.stream().flatMap(one -> one.announcement().stream()).toList();
+    if (announcements.isEmpty()) {
+      return messages(config, notice);
+    }
+    int reminder = announcements.get(0).reminder();
+    boolean mayBeRepeat = announcements.stream().allMatch(Announcement::mayBeRepeat);
     // Every coordinator derives the same id, so a receiver can drop what a takeover repeats.
-    String identity = notice.request() + announcement.reminder() + notice.people();
-    UUID id =
-        announcement.mayBeRepeat()
-            ? UUID.nameUUIDFromBytes(identity.getBytes(UTF_8))
-            : UUID.randomUUID();
+    String identity =
+        group.stream().map(one -> one.notice().request()).collect(Collectors.joining())
+            + reminder
+            + notice.people();
+    UUID id = mayBeRepeat ? UUID.nameUUIDFromBytes(identity.getBytes(UTF_8)) : UUID.randomUUID();
+    List<Set<String>> delivered = group.stream().map(one -> receipts.of(one.request())).toList();
     List<Message> unsent = new ArrayList<>();
     for (Message message : messages(config, notice, id)) {
-      String prefix = announcement.reminder() + " " + message.channel() + " " + message.where();
+      String prefix = reminder + " " + message.channel() + " " + message.where();
       List<String> own = message.people().stream().map(person -> prefix + " " + person).toList();
-      if (!delivered.containsAll(own)) {
+      if (!mayBeRepeat || !delivered.stream().allMatch(one -> one.containsAll(own))) {
         DeliveryQueue.Delivery recorded =
             () -> {
               message.delivery().attempt();
-              receipts.add(signed, own);
+              group.forEach(one -> receipts.add(one.request(), own));
             };
         unsent.add(new Message(message.channel(), message.where(), message.people(), recorded));
       }
@@ -215,6 +267,7 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
   /** Waits a few seconds for queued messages. */
   @Override
   public void close() {
+    dispatch(config -> sendAll(config, releases.drain()));
     notices.close();
     queues.values().forEach(DeliveryQueue::close);
   }

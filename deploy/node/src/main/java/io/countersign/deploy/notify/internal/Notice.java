@@ -37,8 +37,10 @@ import org.jspecify.annotations.Nullable;
  * @param refusedBy who refused, and for whom; otherwise empty
  * @param reason their words, or why the request ended unsigned; otherwise empty
  * @param file as the requester names it; absent if the request is not made from one
+ * @param batches for a release, the key of each request that the notice covers, by id; otherwise
+ *     absent
  */
-@MayLack("file")
+@MayLack({"file", "batches"})
 public record Notice(
     int v,
     String event,
@@ -56,7 +58,8 @@ public record Notice(
     Map<String, String> links,
     String refusedBy,
     String reason,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable NamedFile file) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable NamedFile file,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, String> batches) {
 
   static final String WAITING = "request.waiting";
   static final String REMINDER = "request.reminder";
@@ -93,6 +96,7 @@ public record Notice(
         links,
         "",
         "",
+        null,
         null);
   }
 
@@ -124,6 +128,31 @@ public record Notice(
         links,
         refusedBy,
         reason,
-        NamedFile.of(request).orElse(null));
+        NamedFile.of(request).orElse(null),
+        null);
+  }
+
+  /** Returns this notice of one batch, widened to others of its release. */
+  Notice ofRelease(
+      String title, List<String> all, Map<String, String> pages, Map<String, String> keysById) {
+    return new Notice(
+        v,
+        event,
+        ring,
+        request,
+        requester,
+        key,
+        name,
+        validUntil,
+        all,
+        outcome,
+        title,
+        note,
+        job,
+        pages,
+        refusedBy,
+        reason,
+        file,
+        keysById);
   }
 }

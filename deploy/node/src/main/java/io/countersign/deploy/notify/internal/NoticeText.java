@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.internal.subject.NamedFile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -46,18 +47,17 @@ final class NoticeText {
     if (notice.event().equals(Notice.REFUSAL)) {
       return List.of(
           line(notice.refusedBy() + " says: " + Remarks.quoted(notice.reason())),
-          "Request %s of %s, for key %s of ring %s, %s."
+          "Request %s of %s, for %s of ring %s, %s."
               .formatted(
                   notice.request(),
                   notice.requester(),
-                  notice.key(),
+                  keys(notice),
                   notice.ring(),
                   notice.outcome().isEmpty() ? "is still open" : "has ended"));
     }
     List<String> lines = new ArrayList<>();
     lines.add(
-        "%s asks, for key %s of ring %s."
-            .formatted(notice.requester(), notice.key(), notice.ring()));
+        "%s asks, for %s of ring %s.".formatted(notice.requester(), keys(notice), notice.ring()));
     NamedFile file = notice.file();
     if (file != null && !file.facts().isEmpty()) {
       lines.add(
@@ -73,6 +73,13 @@ final class NoticeText {
         "It expires at %s, and waits for %s."
             .formatted(notice.validUntil(), String.join(", ", people)));
     return lines.stream().map(NoticeText::line).toList();
+  }
+
+  private static String keys(Notice notice) {
+    Map<String, String> batches = notice.batches();
+    return batches == null || batches.size() == 1
+        ? "key " + notice.key()
+        : "keys " + String.join(", ", batches.values());
   }
 
   /** Returns the command that shows the request, while there is one to decide. */

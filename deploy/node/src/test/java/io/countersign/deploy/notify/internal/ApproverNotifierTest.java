@@ -13,11 +13,14 @@ import io.countersign.coordinator.internal.notice.AnnouncedRequest;
 import io.countersign.coordinator.internal.notice.Announcement;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NotifyConfig;
+import io.countersign.deploy.notify.internal.ReleaseNotices.Draft;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.oidc.JobBinding;
+import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.testing.MockIssuer;
 import io.countersign.protocol.testing.TestDelegation;
@@ -33,6 +36,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -43,6 +47,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
@@ -136,11 +142,89 @@ class ApproverNotifierTest {
             .formatted(smtp.getSmtp().getPort(), security));
   }
 
+  private static List<ApproverNotifier.Message> unsent(
+      ApproverNotifier by, NotifyConfig config, AnnouncedRequest request, Announcement announcement)
+      throws InterruptedException {
+    return by.unsent(config, List.of(by.draft(config, request, announcement)));
+  }
+
+  /** Returns the batches of a tagged job's release, one for each key. */
+  private static List<AnnouncedRequest> release(String... keys) throws Exception {
+    Instant now = Instant.parse("2030-01-01T00:00:00Z");
+    MockIssuer.Job job = new MockIssuer().job(RING.ring(), now, Map.of("ref", "refs/tags/v2.4"));
+    String id =
+        ReleasePart.id(Stream.of(keys).map(key -> batch(job, now, key, "draft")).toList(), "");
+    return IntStream.range(0, keys.length)
+        .mapToObj(i -> batch(job, now, keys[i], new ReleasePart(id, i + 1, keys.length, "").name()))
+        .map(signed -> new AnnouncedRequest(RING.ring(), signed, Optional.empty(), REQUEST.crl()))
+        .toList();
+  }
+
+  private static SignedRequest batch(MockIssuer.Job job, Instant now, String key, String name) {
+    long start = now.getEpochSecond();
+    return job.sign(
+        JobBinding.bound(
+            new SigningRequest(
+                1,
+                key,
+                "batch",
+                "RSASSA-PKCS1-v1_5-SHA256",
+                "any",
+                "ab".repeat(32),
+                5,
+                name,
+                "content",
+                "pipeline",
+                start,
+                start + 600,
+                "cd".repeat(16)),
+            job.credential()));
+  }
+
+  @Test
+  void mailsAReleaseOnceWithALinkToThePersonsOwnBatch() throws Exception {
+    configureMail("none");
+    List<AnnouncedRequest> parts = release("code", "packages", "source");
+
+    notifier.waiting(parts.get(0), new Announcement(Map.of("bo", "bo"), 0, true));
+    notifier.waiting(parts.get(2), FIRST);
+    notifier.waiting(parts.get(1), FIRST);
+    notifier.waiting(REQUEST, FIRST);
+
+    assertThat(smtp.waitForIncomingEmail(60_000, 2)).isTrue();
+    assertThat(smtp.getReceivedMessages())
+        .extracting(MimeMessage::getSubject)
+        .containsExactly(
+            "[harbour] Release: acme/app, tag v2.4", "[harbour] Document: sign \"Größe %s.txt\"");
+    assertThat((String) smtp.getReceivedMessages()[0].getContent())
+        .contains("keys code, packages, source", "/#/request/" + parts.get(1).signed().id().hex());
+  }
+
+  @Test
+  void theNameOfAReleaseHidesNoRequest() throws Exception {
+    NotifyConfig config = configureMail("none");
+    List<AnnouncedRequest> parts = release("code", "packages");
+    Draft first = notifier.draft(config, parts.get(0), FIRST);
+    Draft late = notifier.draft(config, parts.get(1), FIRST);
+    List<List<Object>> timers = new ArrayList<>();
+    ReleaseNotices held = new ReleaseNotices(timers::add);
+
+    assertThat(held.add(first)).isEmpty();
+    assertThat(held.due(timers.get(0))).containsExactly(List.of(first));
+    assertThat(ReleaseNotices.joined(List.of(first)).summary()).endsWith("1 of 2 batches");
+    assertThat(held.add(late)).isEmpty();
+    assertThat(held.due(timers.get(1))).containsExactly(List.of(late));
+
+    notifier.unsent(config, List.of(first)).get(0).delivery().attempt();
+    assertThat(notifier.unsent(config, List.of(first))).isEmpty();
+    assertThat(notifier.unsent(config, List.of(first, late))).hasSize(1);
+  }
+
   @Test
   void mailsOnlyTheAwaitedPeopleWhoHaveAnAddress() throws Exception {
     NotifyConfig config = configureMail("none");
 
-    assertThat(notifier.unsent(config, REQUEST, FIRST)).hasSize(1);
+    assertThat(unsent(notifier, config, REQUEST, FIRST)).hasSize(1);
 
     notifier.waiting(REQUEST, FIRST);
 
@@ -187,7 +271,7 @@ class ApproverNotifierTest {
         new MockIssuer().job(RING.ring(), now, Map.of()).request(new byte[1], now);
     var request = new AnnouncedRequest(RING.ring(), signed, Optional.empty(), REQUEST.crl());
 
-    notifier.unsent(configureMail("none"), request, FIRST).get(0).delivery().attempt();
+    unsent(notifier, configureMail("none"), request, FIRST).get(0).delivery().attempt();
 
     assertThat((String) smtp.getReceivedMessages()[0].getContent())
         .containsSubsequence(
@@ -199,7 +283,7 @@ class ApproverNotifierTest {
     AnnouncedRequest request =
         request("=?UTF-8?Q?other?=", "See https://a.example or b.example/login", 600);
 
-    notifier.unsent(configureMail("none"), request, FIRST).get(0).delivery().attempt();
+    unsent(notifier, configureMail("none"), request, FIRST).get(0).delivery().attempt();
 
     MimeMessage mail = smtp.getReceivedMessages()[0];
     assertThat(mail.getSubject()).contains("= ?UTF-8?Q?other");
@@ -212,21 +296,21 @@ class ApproverNotifierTest {
   void repeatsNothingAfterARestartButStillReminds() throws Exception {
     NotifyConfig config = configureMail("none");
     Announcement reminder = new Announcement(FIRST.people(), 1, true);
-    notifier.unsent(config, REQUEST, FIRST).get(0).delivery().attempt();
+    unsent(notifier, config, REQUEST, FIRST).get(0).delivery().attempt();
 
     try (var restarted = new ApproverNotifier(directory, "harbour", CLOCK, List.of())) {
-      assertThat(restarted.unsent(config, REQUEST, FIRST)).isEmpty();
-      assertThat(restarted.unsent(config, REQUEST, new Announcement(FIRST.people(), 0, false)))
+      assertThat(unsent(restarted, config, REQUEST, FIRST)).isEmpty();
+      assertThat(unsent(restarted, config, REQUEST, new Announcement(FIRST.people(), 0, false)))
           .hasSize(1);
-      restarted.unsent(config, REQUEST, reminder).get(0).delivery().attempt();
-      assertThat(restarted.unsent(config, REQUEST, reminder)).isEmpty();
+      unsent(restarted, config, REQUEST, reminder).get(0).delivery().attempt();
+      assertThat(unsent(restarted, config, REQUEST, reminder)).isEmpty();
     }
     assertThat(smtp.getReceivedMessages()[1].getSubject()).endsWith("(reminder)");
   }
 
   @Test
   void withoutRemindersTellsOnlyThoseWhoWereNeverTold() throws Exception {
-    notifier.unsent(configureMail("none"), REQUEST, FIRST).get(0).delivery().attempt();
+    unsent(notifier, configureMail("none"), REQUEST, FIRST).get(0).delivery().attempt();
     configure(Files.readString(directory.resolve(NotifyConfig.FILE)) + "reminders = false");
 
     notifier.waiting(REQUEST, new Announcement(Map.of("ada", "ada", "cy", "cy"), 1, true));
@@ -252,7 +336,7 @@ class ApproverNotifierTest {
   @Test
   void sendsNothingInClearToAServerWithoutStartTls() throws Exception {
     ApproverNotifier.Message mail =
-        notifier.unsent(configureMail("starttls"), REQUEST, FIRST).get(0);
+        unsent(notifier, configureMail("starttls"), REQUEST, FIRST).get(0);
 
     assertThatThrownBy(mail.delivery()::attempt).hasMessageContaining("STARTTLS is required");
     assertThat(smtp.getReceivedMessages()).isEmpty();
@@ -316,11 +400,12 @@ class ApproverNotifierTest {
                   Map.of("bo", "http://localhost:8080/#/request/" + ID + "/desk"),
                   "",
                   "",
-                  new NamedFile("Größe %s.txt", 5, "ab".repeat(32), "", Map.of())));
+                  new NamedFile("Größe %s.txt", 5, "ab".repeat(32), "", Map.of()),
+                  null));
 
       try (var standby =
           new ApproverNotifier(directory.resolve("standby"), "harbour", CLOCK, List.of())) {
-        standby.unsent(config, REQUEST, FIRST).get(0).delivery().attempt();
+        unsent(standby, config, REQUEST, FIRST).get(0).delivery().attempt();
       }
       assertThat(posts.poll(60, TimeUnit.SECONDS).headers().getFirst("webhook-id")).isEqualTo(id);
     } finally {

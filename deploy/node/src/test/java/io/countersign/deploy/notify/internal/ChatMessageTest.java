@@ -48,7 +48,8 @@ class ChatMessageTest {
         links,
         "",
         "",
-        new NamedFile(text, 7, "cd".repeat(32), "rpm", Map.of()));
+        new NamedFile(text, 7, "cd".repeat(32), "rpm", Map.of()),
+        null);
   }
 
   private JsonNode posted(String chat) throws Exception {
@@ -116,6 +117,7 @@ class ChatMessageTest {
               Map.of(),
               "bo",
               "wrong tag " + MARKUP,
+              null,
               null);
       assertThat(posted(chat, refusal).toString())
           .contains("wrong tag")
