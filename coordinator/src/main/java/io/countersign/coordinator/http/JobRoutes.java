@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +35,11 @@ record JobRoutes(
     HttpSetup setup, Asker asker, BodyReader bodies, RequestRoutes requests, RecordRoutes records) {
   /** Each request whose run is looked up may have to be read from the journal. */
   private static final int MOST_LOOKED_UP = 32;
+
+  /** Finds a batch, or fails unless it is of the caller's run. */
+  private interface OwnBatches {
+    CompletionStage<SignedRequest> find(Octets id);
+  }
 
   static boolean isByJob(HttpRequest request) {
     return request.getHeader(JobCall.HEADER).isPresent();
@@ -151,37 +157,46 @@ record JobRoutes(
     Duration wait = Routes.waitOf(request, setup);
     return bodies
         .read(request, SubmitBody.class)
-        .thenCompose(body -> submit(body, job, wait))
+        .thenCompose(body -> submit(body, job, wait, id -> own(id, job)))
         .thenApply(Submissions.Submitted::response);
   }
 
   private CompletionStage<HttpResponse> submitRange(HttpRequest request, JobCall.Caller job) {
     Duration wait = Routes.waitOf(request, setup);
+    // The run of a batch never changes, so one lookup serves all entries of the call.
+    Map<Octets, CompletionStage<SignedRequest>> batches = new ConcurrentHashMap<>();
+    OwnBatches once = id -> batches.computeIfAbsent(id, first -> own(first, job));
     return bodies
         .read(request, RangeBody.class)
         .thenCompose(
             range ->
                 range.submit(
-                    entry -> submit(entry, job, wait).thenApply(Submissions.Submitted::view),
+                    entry -> submit(entry, job, wait, once).thenApply(Submissions.Submitted::view),
                     problem ->
                         problem.refusal(job.requester()).ifPresent(asker.coordinator()::tell)))
         .thenApply(Routes::ok);
   }
 
   private CompletionStage<Submissions.Submitted> submit(
-      SubmitBody body, JobCall.Caller job, Duration wait) {
+      SubmitBody body, JobCall.Caller job, Duration wait, OwnBatches batches) {
     return requests
         .submissions()
-        .ifAdmitted(body, job.requester(), job::owns, signed -> submit(signed, body, job, wait));
+        .ifAdmitted(
+            body, job.requester(), job::owns, signed -> submit(signed, body, job, wait, batches));
   }
 
   private CompletionStage<Submissions.Submitted> submit(
-      SignedRequest signed, SubmitBody body, JobCall.Caller job, Duration wait) {
+      SignedRequest signed,
+      SubmitBody body,
+      JobCall.Caller job,
+      Duration wait,
+      OwnBatches batches) {
     if (!job.owns(signed)) {
       throw Problem.notYourRequest("the request is of another pipeline run", signed.id());
     }
     if (body.mandate().isPresent()) {
-      return own(body.mandate().get(), job)
+      return batches
+          .find(body.mandate().get())
           .thenCompose(batch -> requests.submissions().submitIfAdmitted(signed, body, wait));
     }
     requireValidToken(job);

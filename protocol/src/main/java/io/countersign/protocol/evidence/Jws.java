@@ -3,6 +3,7 @@ package io.countersign.protocol.evidence;
 import static java.util.stream.Collectors.joining;
 
 import io.countersign.protocol.evidence.internal.form.CardSignature;
+import io.countersign.protocol.evidence.internal.form.Memo;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Ring.Party;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.ContinuityKeys;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.evidence.internal.form.Memo;
 import io.countersign.protocol.evidence.internal.key.AdminKey;
 import io.countersign.protocol.evidence.internal.request.CardRequests;
 import io.countersign.protocol.thresholdrsa.Family;

@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.engine.FastProvider;
 import io.countersign.protocol.engine.IdentityPublicKey;
+import io.countersign.protocol.evidence.internal.form.Memo;
 import io.countersign.protocol.internal.x509.CertificateParser;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.math.BigInteger;

@@ -61,7 +61,9 @@ public final class IdToken {
    */
   public void verify(OidcIdentity identity, String audience, Instant now) {
     require(
-        isSignedBy(claims.keyIn(identity)), "oidc:signature", "the issuer did not sign this token");
+        isSignedBy(new BigInteger(claims.keyIn(identity), 16)),
+        "oidc:signature",
+        "the issuer did not sign this token");
     claims.requireFor(identity, audience);
     claims.requireValidAt(now.getEpochSecond());
   }

@@ -37,7 +37,7 @@ public record JobCall(
       return signed.request().requester().equals(requester)
           && JobRequests.isSignedByJob(signed.jws())
           && signed.request().notBefore() < claims.expires()
-          && claims.isSameRun(JobCredential.signerOf(signed.jws()).claims());
+          && claims.isSameRun(JobRequests.signer(signed).job().claims());
     }
   }
 

@@ -8,11 +8,13 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.OidcIdentity;
+import io.countersign.protocol.evidence.internal.form.Memo;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -26,15 +28,63 @@ public final class JobCredential {
   static final String KEY_ID = "oidc";
   private static final int SIGNATURE_BYTES = 64;
   private static final int KEY_BYTES = 91;
+  private static final String MALFORMED = "the job's credential is malformed";
+
+  /** A cache of parsed credentials, not verified. It is small, because any caller can fill it. */
+  private static final Memo<Octets, JobCredential> READ = new Memo<>(31, JobCredential::read);
+
+  /** A cache of proofs that hold. The issuer's key is still looked up on every call. */
+  static final Memo<Proof, Proof> PROVEN = new Memo<>(127, Proof::verify);
+
+  /** An encoded credential and the issuer's modulus in hex, which together decide the proof. */
+  record Proof(Octets credential, String issuerKey) {
+    private Proof verify() {
+      JobCredential job = decode(credential);
+      BigInteger modulus = new BigInteger(issuerKey, 16);
+      require(
+          SignatureProof.holds(
+              modulus, job.claims.encoded(modulus), statement(job.key, job.claims), job.proof),
+          "oidc:signature",
+          "the signer has not proved that it holds this token");
+      return this;
+    }
+  }
 
   private final IdentityPublicKey key;
   private final TokenClaims claims;
   private final byte[] proof;
+  private final Octets encoded;
 
   JobCredential(IdentityPublicKey key, TokenClaims claims, byte[] proof) {
     this.key = key;
     this.claims = claims;
     this.proof = proof;
+    Octets statement = statement(key, claims);
+    this.encoded =
+        Octets.of(
+            ByteBuffer.allocate(statement.length() + proof.length)
+                .put(statement.asBuffer())
+                .put(proof)
+                .array());
+  }
+
+  static JobCredential decode(Octets encoded) {
+    return READ.of(encoded);
+  }
+
+  private static JobCredential read(Octets encoded) {
+    ByteBuffer in = encoded.asBuffer();
+    try {
+      IdentityPublicKey key = IdentityPublicKey.fromSpki(take(in, KEY_BYTES));
+      TokenClaims claims = new TokenClaims(take(in, in.getChar()), take(in, in.getChar()));
+      return new JobCredential(key, claims, take(in, in.remaining()));
+    } catch (BufferUnderflowException | IllegalArgumentException e) {
+      throw new EvidenceException(TokenClaims.MALFORMED, MALFORMED);
+    }
+  }
+
+  Octets encoded() {
+    return encoded;
   }
 
   /** Returns the audience of tokens for the ring with this fingerprint. */
@@ -66,19 +116,12 @@ public final class JobCredential {
 
   /** Returns the credential whose key signed a JWS. Call {@link #verify} next. */
   static JobCredential signerOf(Jws jws) {
-    ByteBuffer in =
-        ByteBuffer.wrap(
-            Base64.getUrlDecoder().decode(jws.text().substring(jws.text().lastIndexOf('.') + 1)));
-    byte[] signature;
-    JobCredential read;
-    try {
-      signature = take(in, SIGNATURE_BYTES);
-      IdentityPublicKey key = IdentityPublicKey.fromSpki(take(in, KEY_BYTES));
-      TokenClaims claims = new TokenClaims(take(in, in.getChar()), take(in, in.getChar()));
-      read = new JobCredential(key, claims, take(in, in.remaining()));
-    } catch (BufferUnderflowException | IllegalArgumentException e) {
-      throw new EvidenceException(TokenClaims.MALFORMED, "the job's credential is malformed");
-    }
+    byte[] third =
+        Base64.getUrlDecoder().decode(jws.text().substring(jws.text().lastIndexOf('.') + 1));
+    require(third.length > SIGNATURE_BYTES, TokenClaims.MALFORMED, MALFORMED);
+    byte[] signature = Arrays.copyOf(third, SIGNATURE_BYTES);
+    JobCredential read =
+        decode(Octets.of(Arrays.copyOfRange(third, SIGNATURE_BYTES, third.length)));
     jws.verify(
         "ES256",
         KEY_ID,
@@ -93,11 +136,7 @@ public final class JobCredential {
 
   /** Verifies issuer, proof, audience and required claims. The caller judges the time. */
   void verify(OidcIdentity identity, Octets genesis) {
-    BigInteger modulus = claims.keyIn(identity);
-    require(
-        SignatureProof.holds(modulus, claims.encoded(modulus), statement(key, claims), proof),
-        "oidc:signature",
-        "the signer has not proved that it holds this token");
+    PROVEN.of(new Proof(encoded, claims.keyIn(identity)));
     claims.requireFor(identity, audience(identity, genesis, key));
   }
 
@@ -112,11 +151,9 @@ public final class JobCredential {
 
   /** Returns some bytes followed by this credential. */
   byte[] after(byte[] first) {
-    byte[] statement = statement(key, claims).toByteArray();
-    return ByteBuffer.allocate(first.length + statement.length + proof.length)
+    return ByteBuffer.allocate(first.length + encoded.length())
         .put(first)
-        .put(statement)
-        .put(proof)
+        .put(encoded.asBuffer())
         .array();
   }
 

@@ -27,9 +27,9 @@ public final class JobFacts {
   public static Optional<TokenClaims> claims(SignedRequest signed) {
     return Optional.of(signed.jws())
         .filter(JobRequests::isSignedByJob)
-        .map(JobCredential::signerOf)
-        .filter(job -> JobRequests.isBound(signed, job))
-        .map(JobCredential::claims);
+        .map(jws -> JobRequests.signer(signed))
+        .filter(JobRequests.Signer::bound)
+        .map(signer -> signer.job().claims());
   }
 
   /** Returns {@link #facts} as one line. */

@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Memo;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -34,7 +35,30 @@ public final class JobRequests {
   private static final String START =
       Jws.unsigned("ES256", SigningRequest.TYPE, JobCredential.KEY_ID, new byte[0]).input();
 
+  /** A cache of the checks that depend on nothing but the request. */
+  static final Memo<SignedRequest, Signer> SIGNERS = new Memo<>(255, Signer::verify);
+
   private JobRequests() {}
+
+  /**
+   * The credential whose key signed a request. No ring has judged it.
+   *
+   * @param credential encoded, because parsed claims can be many times as large
+   */
+  record Signer(Octets credential, boolean bound) {
+    private static Signer verify(SignedRequest signed) {
+      JobCredential job = JobCredential.signerOf(signed.jws());
+      return new Signer(job.encoded(), isBound(signed, job));
+    }
+
+    JobCredential job() {
+      return JobCredential.decode(credential);
+    }
+  }
+
+  static Signer signer(SignedRequest signed) {
+    return SIGNERS.of(signed);
+  }
 
   public static Optional<OidcIdentity> identity(AccessPolicy policy, String requester) {
     return policy.requester(requester).map(AccessPolicy.Requester::oidc);
@@ -71,10 +95,11 @@ public final class JobRequests {
         isSignedByJob(signed.jws()),
         "oidc:requester",
         request.requester() + " asks only with an OIDC token");
-    JobCredential job = JobCredential.signerOf(signed.jws());
+    Signer signer = signer(signed);
+    JobCredential job = signer.job();
     job.verify(identity.orElseThrow(), ring.genesis());
     long expires = job.claims().expires();
-    if (isBound(signed, job)) {
+    if (signer.bound()) {
       job.claims().requireValidAt(request.notBefore());
     }
     // An entry starts with its batch, which may be before the job that collects it.
@@ -100,12 +125,12 @@ public final class JobRequests {
    */
   public static void requireApprovable(SignedRequest signed) {
     require(
-        !isSignedByJob(signed.jws()) || isBound(signed, JobCredential.signerOf(signed.jws())),
+        !isSignedByJob(signed.jws()) || signer(signed).bound(),
         "oidc:binding",
         "the request was not made by the job that signed it");
   }
 
-  static boolean isBound(SignedRequest signed, JobCredential job) {
+  private static boolean isBound(SignedRequest signed, JobCredential job) {
     String nonce = signed.request().nonce();
     String blank =
         new String(signed.jws().payload().toByteArray(), StandardCharsets.UTF_8)

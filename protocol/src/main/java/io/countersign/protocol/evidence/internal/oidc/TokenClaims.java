@@ -127,8 +127,8 @@ public final class TokenClaims {
         "the token is valid from " + Instant.ofEpochSecond(start) + ": check the clocks");
   }
 
-  /** Returns the pinned modulus under which the token must be signed. */
-  BigInteger keyIn(OidcIdentity identity) {
+  /** Returns the pinned modulus under which the token must be signed, in hex. */
+  String keyIn(OidcIdentity identity) {
     require(
         text("iss").equals(identity.issuer()),
         "oidc:issuer",
@@ -137,7 +137,7 @@ public final class TokenClaims {
     if (modulus == null) {
       throw unpinned();
     }
-    return new BigInteger(modulus, 16);
+    return modulus;
   }
 
   EvidenceException unpinned() {

@@ -28,6 +28,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -300,5 +301,93 @@ class JobRequestsTest {
                                 .policy(policy -> policy.with(entry))
                                 .configuration(now))
                     .hasMessageContaining(why));
+  }
+
+  private void acceptAndCall(MockIssuer.Job job, SignedRequest signed) {
+    SignedRequest read = SignedRequest.verified(signed.jws().text(), ring);
+    read.requireRequesterIn(ring);
+    JobRequests.requireApprovable(read);
+    assertThat(JobFacts.facts(read)).isNotEmpty();
+    assertThat(call(job, now).owns(read)).isTrue();
+  }
+
+  private JobCall.Caller call(MockIssuer.Job job, Instant arrival) {
+    var call = new JobCall(JobCall.VERSION, "c", "", "GET", "/", now.getEpochSecond());
+    return JobCall.verify(
+        String.join("", call.sign(job.credential(), job.key()::sign)),
+        ring,
+        "c",
+        "GET",
+        "/",
+        arrival);
+  }
+
+  private void allow(
+      List<String> keys, Map<String, String> issuerKeys, Map<String, String> claims) {
+    var jobs = new OidcIdentity(ISSUER.identity().issuer(), issuerKeys, claims);
+    var rights = new AccessPolicy.Requester(MockIssuer.REQUESTER, "", keys, jobs);
+    new TestPeople(MADE).take(ring, RingChange.of(ring).policy(policy -> policy.with(rights)));
+  }
+
+  @Test
+  void verifiesOneProofForAJobAndOneSignatureForARequest() throws Exception {
+    MockIssuer.Job job = ISSUER.job(ring, now, Map.of());
+    long proofs = JobCredential.PROVEN.computed();
+    long signatures = JobRequests.SIGNERS.computed();
+
+    for (byte file = 0; file < 20; file++) {
+      SignedRequest signed = job.request(new byte[] {file}, now);
+      acceptAndCall(job, signed);
+      acceptAndCall(job, signed);
+    }
+
+    assertThat(JobCredential.PROVEN.computed() - proofs).isOne();
+    assertThat(JobRequests.SIGNERS.computed() - signatures).isEqualTo(20);
+  }
+
+  @Test
+  void aKnownJobIsJudgedByEachNewRecord() throws Exception {
+    MockIssuer.Job job = ISSUER.job(ring, now, Map.of());
+    SignedRequest signed = job.request(DOCUMENT, now);
+    List<String> main = List.of(TestRing.MAIN);
+    Map<String, String> keys = ISSUER.identity().keys();
+    Map<String, String> claims = ISSUER.identity().claims();
+    Map<String, Runnable> changes =
+        new TreeMap<>(
+            Map.of(
+                "oidc:claim", () -> allow(main, keys, Map.of("repository", "acme/other")),
+                "oidc:key", () -> allow(main, Map.of("next", keys.get("mock")), claims),
+                "oidc:signature", () -> allow(main, new MockIssuer().identity().keys(), claims),
+                "oidc:audience", this::demandKeyBinding));
+
+    changes.forEach(
+        (check, change) -> {
+          acceptAndCall(job, signed);
+          change.run();
+          refused(signed.jws(), check);
+          fails(() -> call(job, now), check);
+          allow(main, keys, claims);
+        });
+    allow(List.of(), keys, claims);
+    refused(signed.jws(), "request:rights");
+    new TestPeople(MADE).takeInVersion4(ring, RingChange.of(ring).revoke(MockIssuer.REQUESTER));
+    refused(signed.jws(), "request:revoked");
+    fails(() -> call(job, now), "oidc:requester");
+  }
+
+  @Test
+  void aKnownJobGetsNoMoreTimeAndLendsNobodyItsProof() throws Exception {
+    MockIssuer.Job job = ISSUER.job(ring, now, Map.of());
+    SignedRequest signed = job.request(DOCUMENT, now);
+    acceptAndCall(job, signed);
+
+    refused(job.request(DOCUMENT, now.plusSeconds(300)).jws(), "oidc:expired");
+    fails(() -> call(job, now.plusSeconds(121)), "oidc:call");
+    var thief = new MockIssuer.Job(job.credential(), MADE.identity(TestRing.REQUESTER));
+    refused(thief.sign(signed.request()).jws(), "oidc:signature");
+    byte[] changed = job.credential().encoded().toByteArray();
+    changed[changed.length - 1] ^= 1;
+    var unproven = new MockIssuer.Job(JobCredential.decode(Octets.of(changed)), job.key());
+    refused(unproven.request(DOCUMENT, now).jws(), "oidc:signature");
   }
 }

@@ -1,4 +1,4 @@
-package io.countersign.protocol.evidence;
+package io.countersign.protocol.evidence.internal.form;
 
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -13,26 +13,34 @@ import java.util.function.Function;
  * @param <A> the argument; immutable, and equal only if the results are equal
  * @param <R> the result; immutable
  */
-final class Memo<A, R> {
+public final class Memo<A, R> {
   private final Function<A, R> function;
   private final int capacity;
   private final Map<A, R> known = new LinkedHashMap<>();
+  private long computed;
 
   /**
    * @param capacity maximum number of cached results, at least 1
    */
-  Memo(int capacity, Function<A, R> function) {
+  public Memo(int capacity, Function<A, R> function) {
     this.function = function;
     this.capacity = capacity;
   }
 
-  void clear() {
+  /** Returns how many results were computed, and not found in the cache. */
+  public long computed() {
+    synchronized (known) {
+      return computed;
+    }
+  }
+
+  public void clear() {
     synchronized (known) {
       known.clear();
     }
   }
 
-  R of(A argument) {
+  public R of(A argument) {
     synchronized (known) {
       R result = known.get(argument);
       if (result != null) {
@@ -41,6 +49,7 @@ final class Memo<A, R> {
     }
     R result = function.apply(argument);
     synchronized (known) {
+      computed++;
       known.put(argument, result);
       if (known.size() > capacity) {
         Iterator<A> eldest = known.keySet().iterator();

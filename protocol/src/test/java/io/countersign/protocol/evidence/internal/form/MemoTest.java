@@ -1,4 +1,4 @@
-package io.countersign.protocol.evidence;
+package io.countersign.protocol.evidence.internal.form;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
