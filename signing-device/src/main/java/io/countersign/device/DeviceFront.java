@@ -66,6 +66,9 @@ final class DeviceFront {
   /** Maximum of requests in the core's mailbox. The others wait here, ordered by urgency. */
   static final int CORE_MAILBOX_MAX = 4;
 
+  /** Extra places for vetoes and revocations, so that a full queue does not turn them away. */
+  private static final int KEPT_FOR_STOPS = 8;
+
   private final DeviceSetup setup;
   private final NodeEndpoint endpoint;
   private final ActorRef<CoreMessage> core;
@@ -297,15 +300,18 @@ final class DeviceFront {
       return;
     }
     DeviceLimits limits = setup.limits();
-    Optional<String> full =
-        places.reasonIfFull(from, bytes, limits.messagesInWork(), limits.octetsInWork());
+    boolean stops =
+        message instanceof DeviceProtocol.Veto || message instanceof DeviceProtocol.Revoke;
+    int messages = limits.messagesInWork() + (stops ? KEPT_FOR_STOPS : 0);
+    Optional<String> full = places.reasonIfFull(from, bytes, messages, limits.octetsInWork());
     if (full.isPresent()) {
       send(from, busy(message, full.get()));
       return;
     }
     places.take(from, bytes);
     CoreMessage.Asked asked = new CoreMessage.Asked(from, message, now, bytes);
-    waiting.add(from, Urgency.of(message), asked);
+    // The label on the wire stays, because a message server does not log probes.
+    waiting.add(from, stops ? Urgency.PROBE : Urgency.of(message), asked);
     feedCore();
   }
 

@@ -171,6 +171,33 @@ class SeveralSendersTest {
     }
   }
 
+  @Test
+  void aVetoAndARevocationEnterAFullQueueAndOvertakeIt() throws Exception {
+    GatedLogStore store = new GatedLogStore();
+    store.open();
+    TestProbe<CoreMessage> core = KIT.createTestProbe();
+    try (DeviceLog log = store.newLog(1, clock)) {
+      ActorRef<DeviceFront.Message> front = front(log, core, KIT.createTestProbe());
+      EnvelopeSealer hers = sealer(ALICE);
+      Octets id = Octets.of(new byte[32]);
+      for (int i = 1; i <= LIMITS.messagesInWork() / 2; i++) {
+        front.tell(
+            new DeviceFront.FromNet(hers.seal("device-1", new DeviceProtocol.Prove(id, i, id))));
+      }
+      List<DeviceProtocol> stops =
+          List.of(
+              new DeviceProtocol.Veto(id, "a.b.c", "d.e.f"),
+              new DeviceProtocol.Revoke(id, "g.h.i"));
+      stops.forEach(stop -> front.tell(new DeviceFront.FromNet(hers.seal("device-1", stop))));
+      core.receiveSeveralMessages(DeviceFront.CORE_MAILBOX_MAX);
+
+      for (DeviceProtocol stop : stops) {
+        front.tell(new DeviceFront.Taken(ALICE, 0));
+        assertThat(core.expectMessageClass(CoreMessage.Asked.class).message()).isEqualTo(stop);
+      }
+    }
+  }
+
   private static DeviceProtocol entry(Octets list, int slot) {
     Octets id = Octets.of(new byte[32]);
     var plan = new DeviceProtocol.Plan(1, "parallel", id, 0, 0, List.of(1, 2));
