@@ -19,8 +19,8 @@ import java.time.Duration;
  * @param approvalFlush how long a complete quorum may wait for others before it is stored
  * @param attemptsBeforeLongPauses number of failed attempts after which a request's pauses grow
  *     beyond retryMax, up to ten minutes; the request is never abandoned
- * @param attemptsAtOnce concurrent attempts over all requests; a serial attempt or one with a long
- *     document counts twice
+ * @param attemptsAtOnce most concurrent attempts over all requests, and fewer run while devices
+ *     lag; a serial attempt or one with a long document counts twice
  * @param openRequests most open requests; new ones are refused beyond this
  * @param openContentOctets most bytes of documents held for open requests
  * @param endedKept ended requests kept in memory for quick answers

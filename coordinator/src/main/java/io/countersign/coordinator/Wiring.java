@@ -12,6 +12,7 @@ import io.countersign.coordinator.internal.ca.CrlExchange;
 import io.countersign.coordinator.internal.ca.ValidationRelay;
 import io.countersign.coordinator.internal.combine.CombineRunner;
 import io.countersign.coordinator.internal.delegation.LatestBook;
+import io.countersign.coordinator.internal.entity.AttemptWindow;
 import io.countersign.coordinator.internal.entity.FairLimiter;
 import io.countersign.coordinator.internal.entity.IdSearch;
 import io.countersign.coordinator.internal.entity.InboundRouter;
@@ -165,7 +166,8 @@ final class Wiring {
     CombineRunner combining =
         new CombineRunner(
             context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMBINING)));
-    FairLimiter attempts = new FairLimiter(limits.attemptsAtOnce());
+    AttemptWindow window = new AttemptWindow(limits.attemptsAtOnce());
+    FairLimiter attempts = new FairLimiter(window);
     this.parts =
         new RequestServices(
             new RequestCore(setup.ring(), limits),
@@ -175,6 +177,7 @@ final class Wiring {
             board,
             combining,
             log,
+            window,
             attempts,
             // Sign approved requests before asking for more approvals for the same requester.
             new FairLimiter(

@@ -2,6 +2,7 @@ package io.countersign.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.coordinator.journal.FaultyStore;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.testing.TestRing;
@@ -17,6 +18,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,6 +126,75 @@ class MandateRecoveryTest {
       end(coordinator, grant, TestRing.REQUESTER);
 
       assertThat(TestCoordinator.await(veto).request()).isEqualTo(grant.parent().id());
+    }
+  }
+
+  @Test
+  void anEndOvertakesTheUsesThatWait(@TempDir Path folder) {
+    Mandate grant = samples.grant(20);
+    AtomicBoolean stalls = new AtomicBoolean();
+    CompletableFuture<Boolean> resumed = new CompletableFuture<>();
+    try (FakeNet net = new FakeNet(RING);
+        TestCoordinator coordinator =
+            TestCoordinator.start(
+                RING,
+                net,
+                folder,
+                PatientLimits.DEFAULT,
+                disk ->
+                    new FaultyStore(
+                        disk,
+                        step -> {
+                          if (stalls.get()) {
+                            resumed.join();
+                          }
+                        }),
+                new TestLog(folder.resolve("log")))) {
+      coordinator.submit(grant.parent(), grant.content().toByteArray());
+      awaitApproval(coordinator, grant);
+      stalls.set(true);
+      var uses = IntStream.range(0, 20).mapToObj(n -> use(coordinator, grant, n, n)).toList();
+      CompletionStage<CoordinatorCommand.Reply> end =
+          coordinator.ask(
+              to ->
+                  new CoordinatorCommand.EndMandate(
+                      grant.parent().id(), TestRing.REQUESTER, samples.end(grant), to));
+      coordinator.status(); // The guardian has now passed on all calls.
+      resumed.complete(true);
+
+      TestCoordinator.await(end);
+      assertThat(uses.subList(1, 20))
+          .allMatch(use -> TestCoordinator.await(use) instanceof CoordinatorCommand.NotTaken);
+    }
+  }
+
+  @Test
+  void aFloodReachesSilentDevicesOnlyAsFarAsTheFirstWindow(@TempDir Path folder) {
+    Mandate grant = samples.grant(20);
+    try (FakeNet net = new FakeNet(RING);
+        TestCoordinator coordinator =
+            TestCoordinator.start(
+                RING,
+                net,
+                folder,
+                PatientLimits.DEFAULT,
+                disk -> disk,
+                new TestLog(folder.resolve("log")))) {
+      coordinator.submit(grant.parent(), grant.content().toByteArray());
+      awaitApproval(coordinator, grant);
+      TestCoordinator.await(use(coordinator, grant, 0, 0));
+      assertThat(coordinator.found(samples.use(grant, 0, 0).id(), TIMEOUT).signature()).isPresent();
+      net.devices.forEachName(net::kill);
+
+      IntStream.range(1, 20).forEach(n -> TestCoordinator.await(use(coordinator, grant, n, n)));
+
+      assertThat(
+              IntStream.range(1, 20)
+                  .mapToObj(
+                      n -> coordinator.found(samples.use(grant, n, n).id(), Duration.ZERO).view())
+                  .filter(view -> view.attempts() > 0)
+                  .count())
+          .isEqualTo(8);
     }
   }
 

@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
@@ -21,7 +22,7 @@ import java.util.function.Predicate;
  * requester's oldest waiting request. A single claim may exceed the limit if it is the only holder.
  */
 public final class FairLimiter {
-  private final long most;
+  private final LongSupplier most;
   private final Predicate<Claim> open;
   private final Map<ActorRef<RequestCommand>, Claim> holders = new HashMap<>();
   private final Map<ActorRef<RequestCommand>, Claim> waiting = new HashMap<>();
@@ -57,6 +58,15 @@ public final class FairLimiter {
    *     {@link #grantWaiting} after it may have become true
    */
   public FairLimiter(long most, Predicate<Claim> open) {
+    this(() -> most, open);
+  }
+
+  /** Creates a limiter that follows a window. Holders keep their slots when it shrinks. */
+  public FairLimiter(AttemptWindow window) {
+    this(window::size, claim -> true);
+  }
+
+  private FairLimiter(LongSupplier most, Predicate<Claim> open) {
     this.most = most;
     this.open = open;
   }
@@ -109,7 +119,7 @@ public final class FairLimiter {
   synchronized void takeIfFree(ActorRef<RequestCommand> request, Claim claim) {
     if (waiting.isEmpty()
         && !holders.containsKey(request)
-        && taken + claim.weight() <= most
+        && taken + claim.weight() <= most.getAsLong()
         && open.test(claim)) {
       give(request, claim);
     }
@@ -159,13 +169,22 @@ public final class FairLimiter {
     Optional<ActorRef<RequestCommand>> next = next();
     while (next.isPresent()) {
       Claim claim = Objects.requireNonNull(waiting.get(next.get()));
-      if (!holders.isEmpty() && taken + claim.weight() > most) {
+      if (!holders.isEmpty() && taken + claim.weight() > most.getAsLong()) {
         return;
       }
       unqueue(next.get(), claim);
+      sendToBack(claim);
       give(next.get(), claim);
       next.get().tell(new RequestCommand.Wake());
       next = next();
+    }
+  }
+
+  /** Makes requesters with equal weights take turns, since they may outnumber the slots. */
+  private void sendToBack(Claim served) {
+    var equals = queues.get(served.priority());
+    if (equals != null && equals.containsKey(served.requester())) {
+      equals.put(served.requester(), equals.remove(served.requester()));
     }
   }
 

@@ -6,6 +6,7 @@ import io.countersign.coordinator.internal.combine.CombineOutcome;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.coordinator.internal.support.Backlog.Awaited;
+import io.countersign.coordinator.internal.support.Backlog.Deferred;
 import io.countersign.coordinator.internal.support.Backlog.Quota;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.log.LogRecord;
@@ -82,8 +83,8 @@ sealed interface RequestCommand {
     }
   }
 
-  /** Asks this batch or grant to let a use in. */
-  record AdmitUse(CoordinatorCommand.SubmitUse asked) implements RequestCommand {
+  /** Asks this batch or grant to let a use in. A refusal or an end overtakes the waiting uses. */
+  record AdmitUse(CoordinatorCommand.SubmitUse asked) implements RequestCommand, Deferred {
     @Override
     public Optional<Quota> quota() {
       return Quota.ofCaller(asked.request().request().requester(), asked.replyTo());
@@ -94,10 +95,10 @@ sealed interface RequestCommand {
   record Announce() implements RequestCommand {}
 
   /** Tells this batch that an entry is signed. */
-  record EntrySigned(int slot) implements RequestCommand {}
+  record EntrySigned(int slot) implements RequestCommand, Deferred {}
 
   /** Stores the entries of this batch that were signed since its last write. */
-  record StoreEntries() implements RequestCommand {}
+  record StoreEntries() implements RequestCommand, Deferred {}
 
   /** An input that needs no reply. */
   record Input(RequestInput input) implements RequestCommand {}
@@ -113,7 +114,7 @@ sealed interface RequestCommand {
   record Wake() implements RequestCommand {}
 
   /** Stops the actor after all earlier messages are processed. */
-  record Retire() implements RequestCommand {}
+  record Retire() implements RequestCommand, Deferred {}
 
   /** Sent to itself after an open request was recovered from the journal. */
   record Begin() implements RequestCommand {}

@@ -436,6 +436,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
         .thenRun(
             (RequestState after) -> {
               count(events, after);
+              steps.stored(step);
               effects.run(authority.pass(after, step.effects()));
               answers.after(after, step);
               then.accept(after);

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  * @param monotonicClock monotonic clock, for deadlines
  * @param expiryClock clock by which requests expire
  * @param log the coordinator's audit log
- * @param slots limits concurrent attempts
+ * @param slots limits concurrent attempts to the window
  * @param copies limits the bytes of documents in transit to approvers
  * @param order the requests that compete for the next record
  */
@@ -46,6 +46,7 @@ public record RequestServices(
     HealthBoard board,
     CombineRunner combining,
     GroupCommitter log,
+    AttemptWindow window,
     FairLimiter slots,
     FairLimiter copies,
     ActorRef<SecureChannel.Message> channel,

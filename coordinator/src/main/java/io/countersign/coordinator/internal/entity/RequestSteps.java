@@ -2,8 +2,11 @@ package io.countersign.coordinator.internal.entity;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.countersign.coordinator.Scheduling;
+import io.countersign.coordinator.internal.event.RequestEvent;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.event.ResolvedRequest;
+import io.countersign.coordinator.internal.health.LatencyEstimator;
 import io.countersign.coordinator.internal.request.ApprovalCollector;
 import io.countersign.coordinator.internal.request.Phase;
 import io.countersign.coordinator.internal.request.QuorumView;
@@ -14,9 +17,12 @@ import io.countersign.coordinator.internal.request.SurvivalGate;
 import io.countersign.coordinator.internal.request.TransientState;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -30,6 +36,9 @@ final class RequestSteps {
   private static final Duration WAKE_MAX = Duration.ofMinutes(10);
   private static final int LIGHT_BYTES = 64 * 1024;
 
+  /** A record may revoke the requester who floods the ring, so it precedes every key's priority. */
+  private static final int RECORD_PRIORITY = Integer.MAX_VALUE;
+
   private final RequestServices parts;
   private final ActorRef<RequestCommand> request;
   private final TimerScheduler<RequestCommand> timers;
@@ -38,6 +47,12 @@ final class RequestSteps {
 
   /** The time that the timer is set for; empty once it may have fired. */
   private Optional<Instant> armed = Optional.empty();
+
+  /** The devices' replies in the running attempt. */
+  private final List<LatencyEstimator.Sample> replies = new ArrayList<>();
+
+  /** The time at which this actor planned the running attempt. */
+  private Optional<Instant> planned = Optional.empty();
 
   RequestSteps(
       RequestServices parts,
@@ -52,6 +67,7 @@ final class RequestSteps {
   void forget() {
     leaveSlots();
     progress = TransientState.NONE;
+    planned = Optional.empty();
     armed = Optional.empty();
   }
 
@@ -72,6 +88,7 @@ final class RequestSteps {
     progress = step.progress();
     SurvivalGate.noteConsent(step, parts.cards());
     parts.board().saw(step.seen());
+    adjustWindow(step);
     due = step.wake();
     if (input instanceof RequestInput.Tick) {
       armed = Optional.empty();
@@ -92,8 +109,41 @@ final class RequestSteps {
     return step;
   }
 
+  private void adjustWindow(RequestCore.Step step) {
+    Instant now = parts.monotonicClock().instant();
+    step.seen().stream().filter(LatencyEstimator.Sample::isDeviceReply).forEach(replies::add);
+    boolean plans = plans(step);
+    if (plans || progress.phase() instanceof Phase.Idle) {
+      planned.ifPresent(
+          at ->
+              parts
+                  .window()
+                  .ended(replies, Duration.between(at, now), parts.slots().waiting() > 0));
+      replies.clear();
+      planned = plans ? Optional.of(now) : Optional.empty();
+    }
+  }
+
+  private static boolean plans(RequestCore.Step step) {
+    return step.events().stream().anyMatch(RequestEvent.AttemptPlanned.class::isInstance);
+  }
+
+  /** Notes that a step is stored. Devices are asked only now, so the write is not their time. */
+  void stored(RequestCore.Step step) {
+    if (plans(step) && planned.isPresent()) {
+      progress =
+          progress.delayedBy(Duration.between(planned.get(), parts.monotonicClock().instant()));
+    }
+  }
+
+  static int priority(SigningRequest asked, Scheduling scheduling) {
+    return SigningRule.isRingRecord(asked)
+        ? RECORD_PRIORITY
+        : scheduling.priorities().getOrDefault(asked.key(), 0);
+  }
+
   private FairLimiter.Claim claim(SigningRequest asked) {
-    int priority = parts.core().limits().scheduling().priorities().getOrDefault(asked.key(), 0);
+    int priority = priority(asked, parts.core().limits().scheduling());
     return new FairLimiter.Claim(asked.requester(), priority, weight(asked, parts.core().ring()));
   }
 

@@ -14,11 +14,14 @@ import java.util.Optional;
  * no extra work. It also tells when a machine agent is slow. Times are on the monotonic clock.
  *
  * @param usual the estimate for each kind of reply
+ * @param latest the latest reply of each kind from a device
  * @param avoided slow devices, with the time until which others are preferred
  * @param credit number of requests that may hedge now
  */
-public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoided, double credit) {
-  public static final LatencyEstimator UNKNOWN = new LatencyEstimator(Map.of(), Map.of(), 1);
+public record LatencyEstimator(
+    Map<Kind, Pace> usual, Map<Kind, Sample> latest, Map<String, Instant> avoided, double credit) {
+  public static final LatencyEstimator UNKNOWN =
+      new LatencyEstimator(Map.of(), Map.of(), Map.of(), 1);
 
   /** Samples needed before an estimate is used. */
   public static final int ENOUGH = 8;
@@ -55,6 +58,7 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
 
   public LatencyEstimator {
     usual = Map.copyOf(usual);
+    latest = Map.copyOf(latest);
     avoided = Map.copyOf(avoided);
   }
 
@@ -97,7 +101,36 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
    * @param took how long the request waited
    * @param late true if the reply is still missing and the request starts to hedge
    */
-  public record Sample(Kind kind, Duration took, boolean late, Instant at) {}
+  public record Sample(Kind kind, Duration took, boolean late, Instant at) {
+    public boolean isDeviceReply() {
+      return !late && !kind.phase().equals(Kind.APPROVING);
+    }
+
+    /**
+     * Returns true if this reply's message was ahead of one that was asked at the given time.
+     * Messages overtake each other, so a third of the reply's time is tolerated.
+     */
+    private boolean wasAheadOf(Instant asked) {
+      return !at.minus(took).isAfter(asked.plus(took.dividedBy(3)));
+    }
+  }
+
+  /**
+   * Returns when a device last answered a message that was ahead of one asked at this time, or that
+   * time itself. Replies to later messages do not count: they show that this one is lost or
+   * ignored.
+   */
+  public Instant queueMoved(String device, Instant asked) {
+    Instant moved = asked;
+    for (Sample reply : latest.values()) {
+      if (reply.kind().device().equals(device)
+          && reply.at().isAfter(moved)
+          && reply.wasAheadOf(asked)) {
+        moved = reply.at();
+      }
+    }
+    return moved;
+  }
 
   /**
    * Returns the time after which a reply is unusually slow, or empty if there are too few samples.
@@ -127,13 +160,14 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
   public LatencyEstimator with(List<Sample> seen) {
     Map<Kind, Pace> known = new HashMap<>(usual);
     Map<String, Instant> slow = new HashMap<>(avoided);
+    Map<Kind, Sample> replies = new HashMap<>(latest);
     double left = credit;
     for (Sample one : seen) {
       if (one.late()) {
         slow.put(one.kind().device(), one.at().plus(AVOIDED));
         left -= 1;
       } else {
-        boolean ofDevice = !one.kind().phase().equals(Kind.APPROVING);
+        boolean ofDevice = one.isDeviceReply();
         double millis = one.took().toNanos() / 1e6;
         Pace before = known.get(one.kind());
         Pace pace = before == null ? new Pace(1, millis, millis / 2) : before.with(millis);
@@ -147,11 +181,12 @@ public record LatencyEstimator(Map<Kind, Pace> usual, Map<String, Instant> avoid
           known.remove(one.kind()); // Measure it afresh afterwards.
         }
         if (ofDevice) {
+          replies.put(one.kind(), one);
           left = Math.min(CREDIT_MOST, left + CREDIT_PER_ANSWER);
         }
       }
     }
-    return new LatencyEstimator(known, slow, left);
+    return new LatencyEstimator(known, replies, slow, left);
   }
 
   /**

@@ -280,15 +280,22 @@ final class Attempts {
 
   /**
    * Resends halfway to a deadline, and fails the attempt when a signer misses its deadline or stops
-   * answering probes. Silence never makes a device a culprit.
+   * answering probes. Both times count from the last move of the queue ahead of the message.
+   * Silence never makes a device a culprit.
    */
   static void watch(TransitionBuilder step) {
     Phase phase = step.progress().phase();
     List<Integer> silent = new ArrayList<>();
     Map<Integer, Pending> waiting = new HashMap<>(phase.waiting());
     for (Map.Entry<Integer, Pending> entry : new TreeMap<>(phase.waiting()).entrySet()) {
-      Pending pending = entry.getValue();
       int device = entry.getKey();
+      Pending before = entry.getValue();
+      Pending pending =
+          before.queuedUntil(
+              step.context()
+                  .latencies()
+                  .queueMoved(step.resolved().nameOf(device), before.asked()));
+      waiting.put(device, pending);
       if (pending.isDue(step.now()) || step.health().lost(step.resolved().nameOf(device))) {
         silent.add(device);
       } else if (pending.isToResend(step.now())) {

@@ -87,7 +87,7 @@ final class Hedging {
     return latencies.mayHedge()
         ? latencies
             .slowThreshold(kind(step, step.progress().phase(), device))
-            .map(time -> pending.asked().plus(time).plus(RoutedHops.allowance(step, device)))
+            .map(time -> pending.since().plus(time).plus(RoutedHops.allowance(step, device)))
         : Optional.empty();
   }
 

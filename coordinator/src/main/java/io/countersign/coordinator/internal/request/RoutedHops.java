@@ -58,7 +58,7 @@ final class RoutedHops {
   /** Returns the wait for a signer whom the previous one has asked. */
   static Pending awaited(TransitionBuilder step, Duration deadline) {
     Instant fallback = step.now().plus(FALLBACK);
-    return new Pending(step.now(), fallback.plus(deadline), fallback, false, false);
+    return new Pending(step.now(), step.now(), fallback.plus(deadline), fallback, false, false);
   }
 
   static void onHop(TransitionBuilder step, int device, RoutedHop report) {

@@ -3,7 +3,9 @@ package io.countersign.coordinator.internal.request;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.support.With;
 import io.countersign.protocol.evidence.SignedApproval;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -114,6 +116,13 @@ public record TransientState(
 
   TransientState withPhase(Phase value) {
     return with(draft -> draft.phase = value);
+  }
+
+  /** Returns the state with later deadlines, for messages that were sent late. */
+  public TransientState delayedBy(Duration delay) {
+    Map<Integer, Pending> waiting = new HashMap<>(phase.waiting());
+    waiting.replaceAll((device, pending) -> pending.delayedBy(delay));
+    return withPhase(phase.waitingFor(waiting));
   }
 
   /** Notes that a device reported the attempt number as used. */

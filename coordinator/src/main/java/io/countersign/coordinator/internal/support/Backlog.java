@@ -30,6 +30,9 @@ public final class Backlog<M> {
   /** The result that a paused actor waits for. It overtakes the queue, so there must be few. */
   public interface Awaited {}
 
+  /** A command that waits until no other kind does. Such commands keep their own order. */
+  public interface Deferred {}
+
   /** How many commands of one class may wait from one sender, and what happens to a further one. */
   public record Quota(String sender, int most, Runnable refuse) {
     private static final int CALLS = 512;
@@ -64,6 +67,7 @@ public final class Backlog<M> {
   private final Function<M, Optional<Quota>> quotas;
   private final BooleanSupplier paused;
   private final Queue<Waiting<M>> queue = new ArrayDeque<>(1);
+  private final Queue<Waiting<M>> deferred = new ArrayDeque<>(1);
   private final Map<Account, Integer> counts = new HashMap<>();
 
   /** False until recovery ends, and while an effect is under way or has failed. */
@@ -102,16 +106,17 @@ public final class Backlog<M> {
   }
 
   private M remove() {
-    Waiting<M> head = queue.remove();
+    Waiting<M> head = queue.isEmpty() ? deferred.remove() : queue.remove();
     head.account()
         .ifPresent(account -> counts.computeIfPresent(account, (same, n) -> n > 1 ? n - 1 : null));
     return head.command();
   }
 
   private void add(M command) {
+    Queue<Waiting<M>> line = command instanceof Deferred ? deferred : queue;
     Optional<Quota> quota = quotas.apply(command);
     if (quota.isEmpty()) {
-      queue.add(new Waiting<>(command, Optional.empty()));
+      line.add(new Waiting<>(command, Optional.empty()));
       return;
     }
     Account account = new Account(quota.get().sender(), command.getClass());
@@ -119,12 +124,12 @@ public final class Backlog<M> {
       quota.get().refuse().run();
     } else {
       counts.merge(account, 1, Integer::sum);
-      queue.add(new Waiting<>(command, Optional.of(account)));
+      line.add(new Waiting<>(command, Optional.of(account)));
     }
   }
 
   private boolean canHandOver() {
-    return idle && !queue.isEmpty() && !paused.getAsBoolean();
+    return idle && !(queue.isEmpty() && deferred.isEmpty()) && !paused.getAsBoolean();
   }
 
   /**

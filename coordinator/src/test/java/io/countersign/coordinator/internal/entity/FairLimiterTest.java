@@ -165,6 +165,18 @@ class FairLimiterTest {
     assertThat(asking.holds(third.getRef())).isTrue();
   }
 
+  @Test
+  void requestersWhoOutnumberTheSlotsTakeTurns() {
+    TestProbe<RequestCommand> other = KIT.createTestProbe();
+    List.of(first, second, third).forEach(one -> slots.want(one.getRef(), claim(1)));
+    slots.want(other.getRef(), new FairLimiter.Claim("release", 0, 1));
+
+    slots.leave(first.getRef());
+    slots.leave(second.getRef());
+
+    assertThat(slots.holds(other.getRef())).isTrue();
+  }
+
   private static FairLimiter.Claim claim(long weight) {
     return new FairLimiter.Claim("ci", 0, weight);
   }
