@@ -52,6 +52,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The decision logic of a signing device, as a pure state machine: one {@link Input} yields one
@@ -290,53 +291,29 @@ public final class DeviceCore {
     return step.act(new DeviceEvent.Revoked(revocation, revoke.revocation())).send(from, reply);
   }
 
-  /** Votes for an attempt if the request, the plan and the quorum pass all checks. */
+  /** Votes for an attempt if all checks pass, in the order given in docs/develop/auditing.md. */
   private Step vote(Step step, String from, Prepare prepare, Optional<Use> use, Instant now) {
+    AttemptLedger ledger = step.state().ledger();
     PrepareChecks.Checked checked = prepareChecks.check(prepare, use, now);
-    Optional<Slot> slot =
-        checked.mandate().map(mandate -> Slot.of(mandate, use.orElseThrow().slot()));
-    step.state().ledger().vetoes().requireNone(prepare.request());
-    slot.ifPresent(one -> step.state().ledger().vetoes().requireNotEnded(one.mandate().id()));
-    Optional<Attempt> known = step.state().ledger().known(checked);
+    SigningRequest request = checked.request().request();
+    Optional<Slot> slot = checked.mandate().map(one -> Slot.of(one, use.orElseThrow().slot()));
+    requireNoVeto(ledger.vetoes(), prepare, slot);
+    Optional<Attempt> known = ledger.known(checked);
     if (known.isPresent()) {
       admit(checked, prepare);
       return step.send(from, Replies.voted(prepare.request(), known.get()));
     }
-    // Check the quorum first: parsing a configuration record is expensive, and this one may be
-    // forged.
-    QuorumCheck count = quorum.with(step.state().ledger()::requireUnrevoked);
-    List<String> approvals =
-        slot.isPresent()
-            ? count.requireOfMandate(
-                slot.get().mandate(), checked.request(), prepare.approvals(), now)
-            : count.require(checked.request(), prepare.approvals(), now);
+    // The quorum comes first: a configuration record is expensive to parse, and may be forged.
+    List<String> approvals = requireQuorum(ledger, checked.request(), prepare, slot, now);
     long ringRecord = prepareChecks.ringRecord(checked, prepare.content());
-    SigningRequest request = checked.request().request();
-    slot.ifPresent(one -> step.state().ledger().requireSlot(one, request));
-    Octets content = prepare.content();
-    boolean repeated =
-        step.state().ledger().promise().isFor(ringRecord, request.dochash())
-            || (ringRecord > 0 && holdings.hasKept(ringRecord, request.dochash()));
-    if (ringRecord > 0 && content != null) {
-      new RecordVote(ring, self.name(), holdings).check(request, content, repeated);
-    }
-    // Other devices may be bound to an automatic record, and it changes no card.
-    boolean asIssued = repeated || AutomaticRecord.isDeclared(ring, request);
-    ProposedRecord.check(request, content, ring, now, asIssued);
-    step.state().ledger().requireCommitment(ringRecord, request, now);
+    slot.ifPresent(one -> ledger.requireSlot(one, request));
+    checkRecord(ledger, request, prepare.content(), ringRecord, now);
     PendingCrls crls = CrlSigning.beforeVote(step.state(), ring, checked, prepare.content(), now);
-    AttemptLedger withRoom = room.require(step.state().ledger(), checked, ringRecord, now);
+    AttemptLedger withRoom = room.require(ledger, checked, ringRecord, now);
     admit(checked, prepare);
-    if (content != null && AutomaticRecord.isDeclared(ring, request)) {
-      holdings.keep(content);
-    } else if (content != null && ringRecord > 0) {
-      holdings.keep(ringRecord, request.dochash(), content);
-    }
-    Octets commitment =
-        KeyType.of(checked.key()).needsNonces()
-            ? holdings.commit(prepare.request(), checked.header(), Objects.requireNonNull(content))
-            : Octets.EMPTY;
-    Octets signature = Contributions.vote(checked.header(), checked.index(), commitment, identity);
+
+    keepRecord(request, prepare.content(), ringRecord);
+    Octets signature = signVote(checked, prepare);
     Voted vote =
         new Voted(
             checked.request(),
@@ -353,6 +330,63 @@ public final class DeviceCore {
             .act(vote)
             .send(from, Replies.voted(prepare.request(), Attempt.of(vote)));
     return SerialSigning.expect(voted, sessions, checked);
+  }
+
+  /** Checks that nobody has vetoed the request, or ended its batch or grant. */
+  private static void requireNoVeto(Vetoes vetoes, Prepare prepare, Optional<Slot> slot) {
+    vetoes.requireNone(prepare.request());
+    slot.ifPresent(one -> vetoes.requireNotEnded(one.mandate().id()));
+  }
+
+  /** Returns the approvals that make a quorum for the request, or for its batch or grant. */
+  private List<String> requireQuorum(
+      AttemptLedger ledger,
+      SignedRequest request,
+      Prepare prepare,
+      Optional<Slot> slot,
+      Instant now) {
+    QuorumCheck count = quorum.with(ledger::requireUnrevoked);
+    return slot.isPresent()
+        ? count.requireOfMandate(slot.get().mandate(), request, prepare.approvals(), now)
+        : count.require(request, prepare.approvals(), now);
+  }
+
+  /** Checks that a proposed record is permitted, and is this device's only one of its number. */
+  private void checkRecord(
+      AttemptLedger ledger,
+      SigningRequest request,
+      @Nullable Octets content,
+      long ringRecord,
+      Instant now) {
+    boolean repeated =
+        ledger.promise().isFor(ringRecord, request.dochash())
+            || (ringRecord > 0 && holdings.hasKept(ringRecord, request.dochash()));
+    if (ringRecord > 0 && content != null) {
+      new RecordVote(ring, self.name(), holdings).check(request, content, repeated);
+    }
+    // Other devices may be bound to an automatic record, and it changes no card.
+    boolean asIssued = repeated || AutomaticRecord.isDeclared(ring, request);
+    ProposedRecord.check(request, content, ring, now, asIssued);
+    ledger.requireCommitment(ringRecord, request, now);
+  }
+
+  /** Stores the content if it is a configuration record. */
+  private void keepRecord(SigningRequest request, @Nullable Octets content, long ringRecord) {
+    if (content != null && AutomaticRecord.isDeclared(ring, request)) {
+      holdings.keep(content);
+    } else if (content != null && ringRecord > 0) {
+      holdings.keep(ringRecord, request.dochash(), content);
+    }
+  }
+
+  /** Signs the vote with the identity key, after committing to nonces if the key needs them. */
+  private Octets signVote(PrepareChecks.Checked checked, Prepare prepare) {
+    Octets content = prepare.content();
+    Octets commitment =
+        KeyType.of(checked.key()).needsNonces()
+            ? holdings.commit(prepare.request(), checked.header(), Objects.requireNonNull(content))
+            : Octets.EMPTY;
+    return Contributions.vote(checked.header(), checked.index(), commitment, identity);
   }
 
   private void admit(PrepareChecks.Checked checked, Prepare prepare) {
