@@ -12,6 +12,7 @@ import io.countersign.admin.internal.site.UnprivilegedRun;
 import io.countersign.admin.internal.site.UnprivilegedRun.Use;
 import io.countersign.client.FileFormat;
 import io.countersign.client.FormatException;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -161,6 +163,11 @@ final class RootLine {
     return needed;
   }
 
+  /** Returns the test for the names of the files that root delivers without being told to. */
+  Predicate<String> outputs() {
+    return DefaultOutput.of(parsed.commandSpec(), words);
+  }
+
   private int runAt(SystemPlace place) throws IOException, InterruptedException {
     if (name.equals("key openpgp gpg")) {
       throw new AdminException(
@@ -170,7 +177,7 @@ final class RootLine {
     Map<String, Object> before = SiteHome.installed(place.home());
     Set<String> settled = ConcurrentHashMap.newKeySet();
     int exit;
-    try (UnprivilegedRun run = new UnprivilegedRun(place, DefaultOutputs.of(name, words));
+    try (UnprivilegedRun run = new UnprivilegedRun(place, outputs());
         UnitCalls calls =
             new UnitCalls(
                 Path.of("/var/tmp"),

@@ -2,11 +2,13 @@ package io.countersign.deploy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -57,11 +59,33 @@ class RootLineTest {
   void aCommandDeliversOnlyItsOwnFiles() {
     List<String> names = List.of("ld.so.preload", "fra.join", "ams.join", "team.welcome", "fra.sh");
     for (String command : List.of("doctor", "status", "node update", "node install")) {
-      assertThat(names).noneMatch(DefaultOutputs.of(command, List.of("fra")));
+      assertThat(names).noneMatch(DefaultOutput.of(spec(command), List.of("fra")));
     }
     assertThat(names)
-        .filteredOn(DefaultOutputs.of("node new", List.of("fra")))
+        .filteredOn(DefaultOutput.of(spec("node new"), List.of("fra")))
         .containsExactly("fra.join");
+  }
+
+  @Test
+  void aDeclarationCoversEarlierSpellingsButNoSubcommand() {
+    assertThat(outputs("backup restore a.backup")).accepts("restore.request").rejects("a.backup");
+    assertThat(outputs("restore a.backup")).accepts("restore.request");
+    assertThat(outputs("backup seal fra")).accepts("a.backup").rejects("a\n.backup", "a.backup.sh");
+    assertThat(outputs("backup list")).rejects("a.backup");
+  }
+
+  private static Predicate<String> outputs(String line) {
+    String[] words = line.split(" ", -1);
+    return new RootLine(CountersignCommand.commandLine(words).parseArgs(words)).outputs();
+  }
+
+  private static CommandSpec spec(String command) {
+    String[] words = command.split(" ", -1);
+    CommandLine line = CountersignCommand.commandLine(words);
+    for (String word : words) {
+      line = line.getSubcommands().get(word);
+    }
+    return line.getCommandSpec();
   }
 
   @Test
@@ -77,7 +101,7 @@ class RootLineTest {
             .filter(option -> option.longestName().equals("--output"))
             .flatMap(option -> DEFAULT.matcher(String.join(" ", option.description())).results())
             .map(found -> "a" + found.group(1))
-            .filter(DefaultOutputs.of(name, List.of("a")).negate())
+            .filter(DefaultOutput.of(spec, List.of("a")).negate())
             .map(file -> name + ": " + file),
         line.getSubcommands().values().stream().flatMap(RootLineTest::undelivered));
   }

@@ -10,7 +10,9 @@ import io.countersign.admin.internal.policy.PersonChange;
 import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
@@ -33,6 +35,7 @@ import picocli.CommandLine.Parameters;
 /**
  * {@code countersign member account consent}: releases a registration, and leads on to the record.
  */
+@Writes({DefaultOutput.CARD, DefaultOutput.ENROLMENT})
 @Command(
     name = "consent",
     description = {

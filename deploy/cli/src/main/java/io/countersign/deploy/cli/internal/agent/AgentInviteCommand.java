@@ -7,7 +7,9 @@ import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.member.InvitationTerm;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.local.internal.SystemPlace;
@@ -23,6 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign member account invite}: prints a one-time link to a node's web console. */
+@Writes({DefaultOutput.INVITATION, DefaultOutput.NAMED_ENROLMENT})
 @Command(
     name = "invite",
     description = {

@@ -5,8 +5,10 @@ import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.RequestIds;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RecordOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.deploy.review.internal.EvidenceView;
@@ -26,6 +28,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign audit evidence}: extracts a signature's evidence from a journal archive. */
+@Writes(DefaultOutput.EVIDENCE)
 @Command(
     name = "evidence",
     description = {

@@ -7,7 +7,9 @@ import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.agent.ApproverCard;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.CardOptions;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.WordsPrompt;
 import io.countersign.protocol.evidence.Json;
@@ -24,6 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign backup release}: a custodian's part in a restore on another machine. */
+@Writes(DefaultOutput.BACKUP_PIECE)
 @Command(
     name = "release",
     description = {

@@ -4,7 +4,9 @@ import io.countersign.admin.internal.backup.Sealer;
 import io.countersign.admin.internal.backup.StandbyFeed;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -17,6 +19,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign backup seal}: the step of a backup that runs on the party's machine. */
+@Writes(DefaultOutput.BACKUP)
 @Command(
     name = "seal",
     description = {

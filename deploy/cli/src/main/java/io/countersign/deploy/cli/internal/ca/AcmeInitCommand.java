@@ -8,8 +8,10 @@ import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.change.ChangeTerms;
 import io.countersign.deploy.cli.internal.member.JoinOptions;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.ListenOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign ca acme init}. */
+@Writes({DefaultOutput.WELCOME, DefaultOutput.ROOT_CERTIFICATE})
 @Command(
     name = "init",
     description = {

@@ -4,7 +4,9 @@ import io.countersign.acme.internal.setup.ValidatorSetup;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code countersign ca acme validator}. */
+@Writes(DefaultOutput.VALIDATOR)
 @Command(
     name = "validator",
     description = {

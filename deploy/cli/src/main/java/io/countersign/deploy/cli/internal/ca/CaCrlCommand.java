@@ -6,6 +6,8 @@ import io.countersign.client.ca.CrlOptions;
 import io.countersign.client.ca.RevocationList;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
+import io.countersign.deploy.cli.internal.options.Writes;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -15,6 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code countersign ca crl}. */
+@Writes(DefaultOutput.REVOCATION_LIST)
 @Command(
     name = "crl",
     description = {

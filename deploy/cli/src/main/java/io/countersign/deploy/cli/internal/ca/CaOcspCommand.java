@@ -5,7 +5,9 @@ import io.countersign.admin.internal.ca.OcspFolder;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,6 +24,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign ca ocsp}. */
+@Writes(DefaultOutput.OCSP_RESPONSE)
 @Command(
     name = "ocsp",
     description = {

@@ -9,6 +9,8 @@ import io.countersign.client.ca.RevocationReason;
 import io.countersign.client.ca.internal.Searches;
 import io.countersign.client.ca.internal.SerialLookup;
 import io.countersign.client.ca.internal.Serials;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -25,6 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign ca revoke}. */
+@Writes(DefaultOutput.REVOCATION_LIST)
 @Command(
     name = "revoke",
     description = {

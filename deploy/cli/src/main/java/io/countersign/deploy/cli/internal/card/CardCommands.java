@@ -16,8 +16,10 @@ import io.countersign.deploy.cli.internal.inbox.DelegationsCommand;
 import io.countersign.deploy.cli.internal.inbox.RevokeDelegationCommand;
 import io.countersign.deploy.cli.internal.inbox.ShareRoleCommand;
 import io.countersign.deploy.cli.internal.options.CardOptions;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.PinPrompt;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.internal.HeldLocation;
@@ -108,6 +110,7 @@ public final class CardCommands {
     }
   }
 
+  @Writes({DefaultOutput.CARD, DefaultOutput.ENROLMENT})
   @Command(
       name = "new",
       description = {
@@ -154,6 +157,7 @@ public final class CardCommands {
     return createAt(location, name, options, output);
   }
 
+  @Writes({DefaultOutput.CARD, DefaultOutput.ENROLMENT})
   @Command(
       name = "adopt",
       description = {
@@ -224,6 +228,7 @@ public final class CardCommands {
     }
   }
 
+  @Writes({DefaultOutput.CARD, DefaultOutput.ENROLMENT})
   @Command(
       name = "enrol",
       description = {

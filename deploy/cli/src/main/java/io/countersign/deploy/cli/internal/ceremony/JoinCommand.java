@@ -16,7 +16,9 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.member.DatabaseAccess;
 import io.countersign.deploy.cli.internal.member.DeviceJoin;
 import io.countersign.deploy.cli.internal.member.ServiceUser;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.config.Endpoint;
@@ -48,6 +50,7 @@ import picocli.CommandLine.Parameters;
  * {@code countersign ring join}: takes part in a ceremony from a party's own machine, or brings a
  * new device into a running ring.
  */
+@Writes(DefaultOutput.JOIN)
 @Command(
     name = "join",
     description = {

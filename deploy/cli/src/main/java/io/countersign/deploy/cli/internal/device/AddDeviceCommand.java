@@ -5,7 +5,9 @@ import io.countersign.admin.internal.device.DeviceChanges;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.member.JoinOptions;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +18,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign device add}: further devices, with shares of existing keys. */
+@Writes({DefaultOutput.WELCOME, DefaultOutput.CONNECTION})
 @Command(
     name = "add",
     description = {

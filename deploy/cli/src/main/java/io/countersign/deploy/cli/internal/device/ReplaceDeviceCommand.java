@@ -4,7 +4,9 @@ import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.device.DeviceChanges;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.member.JoinOptions;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -13,6 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign device replace}: a new device in the place of an old one. */
+@Writes({DefaultOutput.WELCOME, DefaultOutput.CONNECTION})
 @Command(
     name = "replace",
     description = {

@@ -5,7 +5,9 @@ import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.protocol.evidence.internal.form.Feature;
@@ -22,6 +24,7 @@ import picocli.CommandLine.Option;
 /**
  * {@code countersign member connection}: writes the public file with which approvers reach a ring.
  */
+@Writes(DefaultOutput.CONNECTION)
 @Command(
     name = "connection",
     description = {

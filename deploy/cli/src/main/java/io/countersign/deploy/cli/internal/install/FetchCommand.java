@@ -5,7 +5,9 @@ import io.countersign.admin.internal.install.Fetcher;
 import io.countersign.client.internal.link.JoseSuite;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
 import java.io.IOException;
@@ -19,6 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign release fetch}: a terminal's end of the link. */
+@Writes(DefaultOutput.BUNDLE)
 @Command(
     name = "fetch",
     description = {

@@ -4,7 +4,9 @@ import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.member.NodeMove;
 import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.config.Endpoint;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -14,6 +16,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign node address}: moves a node. */
+@Writes({DefaultOutput.WELCOME, DefaultOutput.CONNECTION})
 @Command(
     name = "address",
     description = {

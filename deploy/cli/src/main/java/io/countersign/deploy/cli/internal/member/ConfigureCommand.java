@@ -3,7 +3,9 @@ package io.countersign.deploy.cli.internal.member;
 import io.countersign.admin.internal.builds.RebuilderSetup;
 import io.countersign.admin.internal.host.NodeEditor;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
@@ -18,6 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign node configure}: changes an installed node's own settings. */
+@Writes(DefaultOutput.REBUILDER)
 @Command(
     name = "configure",
     description = {

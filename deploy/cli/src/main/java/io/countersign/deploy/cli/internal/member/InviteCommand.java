@@ -3,7 +3,9 @@ package io.countersign.deploy.cli.internal.member;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.host.HeldKeyNodes;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.internal.HeldFiles;
 import io.countersign.deploy.client.internal.Invitation;
@@ -19,6 +21,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign member invite}: lets one person or role have a key held at a node. */
+@Writes(DefaultOutput.INVITATION)
 @Command(
     name = "invite",
     description = {

@@ -5,7 +5,9 @@ import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
@@ -23,6 +25,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign node new}: the keys and the join request of a node or requester. */
+@Writes(DefaultOutput.JOIN)
 @Command(
     name = "new",
     description = {

@@ -10,7 +10,9 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.inbox.ConnectionCommand;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.protocol.evidence.Ring;
@@ -25,6 +27,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign node replace}: gives a party that holds no shares new keys. */
+@Writes({DefaultOutput.WELCOME, DefaultOutput.CONNECTION})
 @Command(
     name = "replace",
     description = {

@@ -5,7 +5,9 @@ import io.countersign.admin.internal.policy.ApproverChanges;
 import io.countersign.admin.internal.policy.CardEnrolment;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.RulesFile;
 import io.countersign.deploy.config.internal.EnrolmentFile;
@@ -24,6 +26,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign member add}: enrols approvers. */
+@Writes(DefaultOutput.CERTIFICATE)
 @Command(
     name = "add",
     description = {

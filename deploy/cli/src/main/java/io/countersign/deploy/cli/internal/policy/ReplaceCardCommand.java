@@ -2,7 +2,9 @@ package io.countersign.deploy.cli.internal.policy;
 
 import io.countersign.admin.internal.policy.CardEnrolment;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.config.internal.EnrolmentFile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,6 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign member replace-card}: gives an approver a new card. */
+@Writes(DefaultOutput.CERTIFICATE)
 @Command(
     name = "replace-card",
     description = {

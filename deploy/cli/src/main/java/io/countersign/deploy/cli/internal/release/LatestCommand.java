@@ -6,8 +6,10 @@ import io.countersign.admin.internal.release.Licensing;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.internal.licence.Bundle;
 import io.countersign.protocol.internal.licence.Latest;
@@ -22,6 +24,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code countersign release latest}: has the ring state that a release is the newest. */
+@Writes(DefaultOutput.LATEST)
 @Command(
     name = "latest",
     description = {

@@ -4,7 +4,9 @@ import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.internal.licence.IssuerJwk;
 import io.countersign.protocol.internal.licence.Trust;
@@ -21,6 +23,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code countersign release trust}: writes the keys that terminals are to trust. */
+@Writes(DefaultOutput.TRUSTED_KEYS)
 @Command(
     name = "trust",
     description = {

@@ -2,6 +2,8 @@ package io.countersign.deploy.cli.internal.service;
 
 import io.countersign.admin.internal.service.OperatorClient;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.service.internal.admin.Calls;
@@ -11,6 +13,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign service invite}: lets an operator enrol a second factor. */
+@Writes(DefaultOutput.INVITATION)
 @Command(
     name = "invite",
     description = {

@@ -3,6 +3,8 @@ package io.countersign.deploy.cli.internal.service;
 import io.countersign.admin.internal.service.OperatorClient;
 import io.countersign.admin.internal.service.Publisher;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -13,6 +15,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code countersign release publish}: offers a release to terminals. */
+@Writes(DefaultOutput.DELIVERY)
 @Command(
     name = "publish",
     description = {

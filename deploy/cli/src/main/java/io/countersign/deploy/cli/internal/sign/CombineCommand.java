@@ -5,8 +5,10 @@ import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.RingPin;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.review.internal.EvidenceText;
@@ -31,6 +33,7 @@ import picocli.CommandLine.Parameters;
  * {@code countersign request combine}: combines a bundle of partial signatures offline, in place of
  * the coordinator.
  */
+@Writes({DefaultOutput.SIGNATURE, DefaultOutput.SIGNED_COPY, DefaultOutput.EVIDENCE})
 @Command(
     name = "combine",
     description = {

@@ -9,8 +9,10 @@ import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.session.Outcomes;
 import io.countersign.deploy.config.internal.StateFile;
 import io.countersign.protocol.evidence.Ring;
@@ -29,6 +31,7 @@ import picocli.CommandLine.Parameters;
 /**
  * {@code countersign request download}: fetches and verifies the signature of an earlier request.
  */
+@Writes({DefaultOutput.SIGNATURE, DefaultOutput.SIGNED_COPY, DefaultOutput.EVIDENCE})
 @Command(
     name = "download",
     description = {

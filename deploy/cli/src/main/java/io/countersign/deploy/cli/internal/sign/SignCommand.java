@@ -31,10 +31,12 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.options.Algorithms;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.PlainArguments;
 import io.countersign.deploy.cli.internal.options.PlainCommand;
 import io.countersign.deploy.cli.internal.options.RequestOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.session.Outcomes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Document;
@@ -63,6 +65,7 @@ import picocli.CommandLine.Spec;
  * {@code countersign sign}: hashes documents, submits a signing request, waits for the signatures
  * and writes them.
  */
+@Writes({DefaultOutput.SIGNATURE, DefaultOutput.SIGNED_COPY, DefaultOutput.EVIDENCE})
 @Command(
     name = "sign",
     description = {

@@ -8,8 +8,10 @@ import io.countersign.coordinator.TokenView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.config.ClientConfig;
@@ -44,6 +46,7 @@ import picocli.CommandLine.Parameters;
 public final class TokenCommands {
   private static final int MOST_DAYS = 366;
 
+  @Writes(DefaultOutput.TOKEN)
   @Command(
       name = "create",
       description = {
