@@ -8,6 +8,7 @@ import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.FindingMetric;
 import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.delegation.DelegationView;
@@ -109,7 +110,9 @@ class MetricsTest {
         new Facts.Reports(status, new LocksView(List.of()), List.of(), List.of());
     List<MetricSnapshot> more =
         new ArrayList<>(Metrics.ofKeys(Margin.of(status, ring), reports, ring));
-    more.add(FindingMetric.of(List.of(Finding.of("cause", "key main", Finding.State.LOST, ""))));
+    more.add(
+        FindingMetric.of(
+            List.of(Finding.of(FindingCause.KEY_LOST, "key main", Finding.State.LOST, ""))));
     more.addAll(
         Metrics.ofGuards(
             List.of(GuardPolicy.of("device-1", erasing), GuardPolicy.of("device-2", keeping))));

@@ -19,7 +19,7 @@ final class AcmeFindings {
     if (fact.failed()) {
       all.add(
           Finding.of(
-              "validators-unknown",
+              FindingCause.VALIDATORS_UNKNOWN,
               AuthorityFindings.subject(key),
               State.UNKNOWN,
               "it is unknown whether its validators are ready (" + fact.why() + ")"));
@@ -51,7 +51,7 @@ final class AcmeFindings {
     }
     return Optional.of(
         new Finding(
-            enough ? "validator-unready" : "validators-too-few",
+            enough ? FindingCause.VALIDATOR_UNREADY : FindingCause.VALIDATORS_TOO_FEW,
             AuthorityFindings.subject(key),
             enough ? State.ADVICE : State.NEEDS_STEP,
             "%s (for %d devices; an order needs %d)"
@@ -68,7 +68,7 @@ final class AcmeFindings {
     if (report.isEmpty()) {
       return Optional.of(
           Finding.of(
-              "acme-server-silent",
+              FindingCause.ACME_SERVER_SILENT,
               subject,
               State.UNKNOWN,
               "it has not reported, so it may be down, or its certificate may have expired",
@@ -84,7 +84,7 @@ final class AcmeFindings {
     }
     return Optional.of(
         Finding.of(
-            expired ? "acme-tls-expired" : "acme-tls-expiring",
+            expired ? FindingCause.ACME_TLS_EXPIRED : FindingCause.ACME_TLS_EXPIRING,
             subject,
             expired ? State.NEEDS_STEP : State.ADVICE,
             expired

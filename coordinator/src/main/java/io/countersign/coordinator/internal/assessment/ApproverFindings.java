@@ -52,6 +52,12 @@ final class ApproverFindings {
     String state = away ? node.state() : agents.get(0).state();
     String names =
         Wording.list(agents.stream().map(StatusView.AgentView::name).distinct().toList());
+    FindingCause cause =
+        switch (state) {
+          case Sign.DOWN -> FindingCause.APPROVERS_DOWN;
+          case Sign.HALTED -> FindingCause.APPROVERS_HALTED;
+          default -> FindingCause.APPROVERS_LOCKED;
+        };
     String text =
         switch (state) {
           case Sign.DOWN ->
@@ -62,7 +68,7 @@ final class ApproverFindings {
         };
     return Optional.of(
         new Finding(
-            "approvers-" + state,
+            cause,
             "approvers' node " + name,
             away || shares.stopsAny(keys) ? State.NEEDS_STEP : State.ADVICE,
             text + shares.effect(keys),
@@ -105,7 +111,7 @@ final class ApproverFindings {
     }
     return Optional.of(
         Finding.of(
-            "no-quorum",
+            FindingCause.NO_QUORUM,
             Wording.keys(keys),
             shares.stopsAny(keys) ? State.NEEDS_STEP : State.ADVICE,
             "too few approvers are left at " + Wording.list(devices) + shares.effect(keys),
@@ -130,7 +136,7 @@ final class ApproverFindings {
         ? Optional.empty()
         : Optional.of(
             Finding.of(
-                "no-spare-approver",
+                FindingCause.NO_SPARE_APPROVER,
                 Wording.keys(keys),
                 State.ADVICE,
                 "cannot sign without each of " + Wording.list(needed),

@@ -14,7 +14,7 @@ final class ArchiveFindings {
     String coordinator = reports.status().coordinator();
     return List.of(
         Finding.of(
-            "requests-not-archived",
+            FindingCause.REQUESTS_NOT_ARCHIVED,
             "coordinator " + coordinator,
             State.NEEDS_STEP,
             "cannot archive old requests or certificates, so its journal grows (%s)"

@@ -82,7 +82,10 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
         more.stream().filter(one -> one.state().isFault()).map(Finding::subject).toList();
     Stream<Finding> kept =
         findings.stream()
-            .filter(one -> !(one.cause().startsWith("service-") && asked.contains(one.subject())));
+            .filter(
+                one ->
+                    !asked.contains(one.subject())
+                        || one.knownCause().filter(FindingCause::isServiceState).isEmpty());
     return new Assessment(margins, Stream.concat(kept, more.stream()).toList(), parties);
   }
 

@@ -60,7 +60,7 @@ public final class AuthorityFindings {
     if (facts.databaseFails()) {
       return Optional.of(
           Finding.of(
-              "ca-database-away",
+              FindingCause.CA_DATABASE_AWAY,
               "CA database",
               State.NEEDS_STEP,
               "it cannot be read, so no certificate or CRL is signed",
@@ -73,7 +73,7 @@ public final class AuthorityFindings {
         .map(
             stored ->
                 Finding.of(
-                    "ca-database-unknown",
+                    FindingCause.CA_DATABASE_UNKNOWN,
                     "CA database",
                     State.UNKNOWN,
                     "the ends of chains and CRLs are unknown (" + stored.why() + ")"));
@@ -111,7 +111,7 @@ public final class AuthorityFindings {
     }
     return Optional.of(
         new Finding(
-            lost ? "ca-database-lost" : "ca-database-behind",
+            lost ? FindingCause.CA_DATABASE_LOST : FindingCause.CA_DATABASE_BEHIND,
             subject(key),
             State.NEEDS_STEP,
             "the CA database %sis behind %s, as after a restore, so they refuse to revoke"
@@ -127,7 +127,7 @@ public final class AuthorityFindings {
     String key = one.key();
     return Optional.of(
         Finding.of(
-            "ca-certificate-missing",
+            FindingCause.CA_CERTIFICATE_MISSING,
             subject(key),
             State.NEEDS_STEP,
             "this ACME key has no certificate, so no order succeeds",
@@ -184,7 +184,7 @@ public final class AuthorityFindings {
     boolean expired = !now.isBefore(until);
     return Optional.of(
         new Finding(
-            expired ? "crl-expired" : "crl-expiring",
+            expired ? FindingCause.CRL_EXPIRED : FindingCause.CRL_EXPIRING,
             subject(key),
             expired ? State.NEEDS_STEP : State.ADVICE,
             expired
@@ -197,7 +197,7 @@ public final class AuthorityFindings {
 
   private static Finding unpublished(CaUrls urls, String problem, boolean onSites) {
     return Finding.of(
-        "crl-unpublished",
+        FindingCause.CRL_UNPUBLISHED,
         subject(urls.key()),
         State.NEEDS_STEP,
         urls.crl() + " " + problem,
@@ -222,7 +222,7 @@ public final class AuthorityFindings {
     return why(one.compared().filter(any -> one.terms().signsCrls()))
         .map(why -> "its revocations were not compared with the devices' (" + why + ")")
         .or(() -> why(one.served()).map(why -> "its published CRL was not read (" + why + ")"))
-        .map(text -> Finding.of("crl-unknown", subject(one.key()), State.UNKNOWN, text));
+        .map(text -> Finding.of(FindingCause.CRL_UNKNOWN, subject(one.key()), State.UNKNOWN, text));
   }
 
   private static <T> Optional<String> why(Optional<Observed<T>> fact) {

@@ -63,7 +63,7 @@ final class BackupFindings {
     String parties = Wording.list(copies.stream().map(CopyState::party).distinct().toList());
     return Optional.of(
         new Finding(
-            "backup-unconfirmed",
+            FindingCause.BACKUP_UNCONFIRMED,
             "backups",
             State.UNKNOWN,
             "unconfirmed for %s: no receipt says that a file exists".formatted(parties),
@@ -102,7 +102,7 @@ final class BackupFindings {
         problems.entrySet().stream()
             .map(one -> one.getKey().formatted(Wording.list(one.getValue())))
             .collect(Collectors.joining("; "));
-    return List.of(new Finding("backup-due", "backups", state, text, cure()));
+    return List.of(new Finding(FindingCause.BACKUP_DUE, "backups", state, text, cure()));
   }
 
   private void note(String party, String problem, List<String> options) {

@@ -47,12 +47,11 @@ record BuildFindings(Shares shares, Map<String, String> builds) {
   }
 
   private boolean isSymptom(Finding finding, String device) {
-    return switch (finding.cause()) {
-      case "device-disarmed" -> finding.subject().equals("device " + device);
-      case "resharing", "resharing-blocked" ->
-          finding.text().matches(".*(?<![\\w-])" + Pattern.quote(device) + " is disarmed.*");
-      default -> false;
-    };
+    if (finding.has(FindingCause.DEVICE_DISARMED)) {
+      return finding.subject().equals("device " + device);
+    }
+    return (finding.has(FindingCause.RESHARING) || finding.has(FindingCause.RESHARING_BLOCKED))
+        && finding.text().matches(".*(?<![\\w-])" + Pattern.quote(device) + " is disarmed.*");
   }
 
   private Finding finding(String device, String model) {
@@ -70,7 +69,7 @@ record BuildFindings(Shares shares, Map<String, String> builds) {
             ? List.of(Step.system("systemctl", "restart", "countersign@*").at(device))
             : List.of(Cures.stop(ring, device), Cures.start(ring, device)));
     return new Finding(
-        "build-differs",
+        FindingCause.BUILD_DIFFERS,
         "device " + device,
         Finding.State.NEEDS_STEP,
         "is disarmed, and runs build %s where %s runs %s; heartbeat sources arm only the builds that they expect"

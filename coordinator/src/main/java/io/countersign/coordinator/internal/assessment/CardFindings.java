@@ -40,7 +40,7 @@ final class CardFindings {
             shares.status().agents().stream().filter(one -> one.name().equals(name)).toList());
     if (lost) {
       return new Finding(
-          "card-lost",
+          FindingCause.CARD_LOST,
           subject,
           State.NEEDS_STEP,
           "its key was destroyed, or is missing from the files of " + nodes + shares.effect(keys),
@@ -52,7 +52,7 @@ final class CardFindings {
             : "is locked at %s, by wrong PINs or because that node was put back from a copy"
                 .formatted(nodes);
     return new Finding(
-        "card-locked",
+        FindingCause.CARD_LOCKED,
         subject,
         State.NEEDS_STEP,
         text + shares.effect(keys),

@@ -78,7 +78,7 @@ final class ChainFindings {
 
   private static Finding replaced(String key, Instant time) {
     return Finding.of(
-        "ca-chain-replaced",
+        FindingCause.CA_CHAIN_REPLACED,
         AuthorityFindings.subject(key),
         State.ADVICE,
         "its certificate chain was replaced at %s; the entry chain-imported of the coordinator's audit log names the requester"
@@ -123,7 +123,9 @@ final class ChainFindings {
             : "the certificate chain of %s %s at %s, so nothing is issued"
                 .formatted(String.join(", ", ended), end.isAfter(now) ? "ends" : "expired", end);
     return new Finding(
-        ended.isEmpty() ? "ca-certificate-expiring" : "ca-certificate-expired",
+        ended.isEmpty()
+            ? FindingCause.CA_CERTIFICATE_EXPIRING
+            : FindingCause.CA_CERTIFICATE_EXPIRED,
         AuthorityFindings.subject(top.key()),
         ended.isEmpty() ? State.ADVICE : State.NEEDS_STEP,
         text,

@@ -23,7 +23,7 @@ final class CopyFindings {
         .map(
             text ->
                 Finding.of(
-                    "ca-database-rebuilding",
+                    FindingCause.CA_DATABASE_REBUILDING,
                     AuthorityFindings.subject(one.key()),
                     State.UNKNOWN,
                     text + "; searches are incomplete until that ends"));
@@ -36,7 +36,10 @@ final class CopyFindings {
         .map(
             text ->
                 Finding.of(
-                    "ca-copies-unread", AuthorityFindings.subject(one.key()), State.UNKNOWN, text));
+                    FindingCause.CA_COPIES_UNREAD,
+                    AuthorityFindings.subject(one.key()),
+                    State.UNKNOWN,
+                    text));
   }
 
   static Optional<Finding> chainLost(Authority one) {
@@ -44,7 +47,7 @@ final class CopyFindings {
         .map(
             devices ->
                 new Finding(
-                    "ca-database-lost",
+                    FindingCause.CA_DATABASE_LOST,
                     AuthorityFindings.subject(one.key()),
                     State.NEEDS_STEP,
                     "the CA database has lost its certificate, and too few devices have a copy ("
@@ -70,7 +73,7 @@ final class CopyFindings {
                 .map(
                     text ->
                         Finding.of(
-                            "ca-inventory-partial",
+                            FindingCause.CA_INVENTORY_PARTIAL,
                             subject,
                             State.ADVICE,
                             text,
@@ -83,7 +86,7 @@ final class CopyFindings {
                 .map(
                     text ->
                         Finding.of(
-                            "ca-certificates-missing",
+                            FindingCause.CA_CERTIFICATES_MISSING,
                             subject,
                             State.ADVICE,
                             text,
@@ -95,7 +98,7 @@ final class CopyFindings {
                 .map(
                     devices ->
                         Finding.of(
-                            "ca-copies-unsupported",
+                            FindingCause.CA_COPIES_UNSUPPORTED,
                             subject,
                             State.ADVICE,
                             "devices of an earlier release keep no copies of its certificates, so a restored coordinator may lack some unnoticed",
@@ -105,7 +108,7 @@ final class CopyFindings {
                 .map(
                     devices ->
                         Finding.of(
-                            "ca-copies-failing",
+                            FindingCause.CA_COPIES_FAILING,
                             subject,
                             State.ADVICE,
                             devices + " cannot keep copies of its certificates",

@@ -24,7 +24,7 @@ public final class DatabaseFindings {
     if (database.value().isEmpty()) {
       return List.of(
           Finding.of(
-              "database-unknown",
+              FindingCause.DATABASE_UNKNOWN,
               "database",
               State.UNKNOWN,
               "its replicas and certificates were not checked (" + database.why() + ")"));
@@ -72,7 +72,7 @@ public final class DatabaseFindings {
     if (one.state().equals(DatabaseView.SILENT)) {
       return Optional.of(
           Finding.of(
-              "database-member-silent",
+              FindingCause.DATABASE_MEMBER_SILENT,
               subject,
               State.NEEDS_STEP,
               "the coordinator cannot use it (" + one.detail() + ")",
@@ -88,7 +88,7 @@ public final class DatabaseFindings {
     }
     return Optional.of(
         Finding.of(
-            "database-replica-behind",
+            FindingCause.DATABASE_REPLICA_BEHIND,
             subject,
             State.NEEDS_STEP,
             (detached
@@ -120,13 +120,13 @@ public final class DatabaseFindings {
     return Optional.of(
         end.isAfter(now)
             ? Finding.of(
-                "database-certificate-expiring",
+                FindingCause.DATABASE_CERTIFICATE_EXPIRING,
                 subject,
                 State.ADVICE,
                 what + " expires at " + end,
                 Step.byHand(cure))
             : Finding.of(
-                "database-certificate-expired",
+                FindingCause.DATABASE_CERTIFICATE_EXPIRED,
                 subject,
                 State.NEEDS_STEP,
                 what + " expired at " + end,

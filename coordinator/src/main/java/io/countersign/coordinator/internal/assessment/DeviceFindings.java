@@ -66,27 +66,27 @@ final class DeviceFindings {
       case "down" -> Optional.of(down(name));
       case "halted" ->
           fault(
-              "device-halted",
+              FindingCause.DEVICE_HALTED,
               name,
               "is halted: " + device.reason(),
               Cures.at(ring, name, Step.byHand("free space on its disk; it restarts by itself")));
       case "record-differs" ->
           fault(
-              "record-differs",
+              FindingCause.RECORD_DIFFERS,
               name,
               "is at a different configuration record than the coordinator: " + device.reason());
       default -> {
         if (shares.reports(name, DeviceCondition.BUILD_NOT_NAMED)) {
           Step update = Cures.at(ring, name, Step.run("node", "update"));
           yield fault(
-              "build-not-named",
+              FindingCause.BUILD_NOT_NAMED,
               name,
               "is disarmed, because the record does not name its build",
               update);
         }
         if (shares.reports(name, DeviceCondition.RESTORE_UNCONFIRMED)) {
           yield fault(
-              "restore-unconfirmed",
+              FindingCause.RESTORE_UNCONFIRMED,
               name,
               "was restored, and signs only records until one lists the ticket that 'backup restore' printed",
               Step.run("backup", "restore", "confirm", "TICKET").administered());
@@ -96,7 +96,7 @@ final class DeviceFindings {
     };
   }
 
-  private Optional<Finding> fault(String cause, String device, String text, Step... cure) {
+  private Optional<Finding> fault(FindingCause cause, String device, String text, Step... cure) {
     return Optional.of(
         Finding.of(
             cause, "device " + device, State.NEEDS_STEP, text + effect(List.of(device)), cure));
@@ -144,7 +144,7 @@ final class DeviceFindings {
               .onlyIf(IF_LOST + ", and no copy of it exists"));
     }
     return new Finding(
-        "device-down",
+        FindingCause.DEVICE_DOWN,
         "device " + device,
         State.NEEDS_STEP,
         "does not answer" + effect(List.of(device)),
@@ -212,7 +212,7 @@ final class DeviceFindings {
     return keys.isEmpty() || !shares.reports(device, DeviceCondition.SHARE_NOT_STORED)
         ? Optional.empty()
         : fault(
-            "share-not-stored",
+            FindingCause.SHARE_NOT_STORED,
             device,
             "uses a share whose file is missing, changed or unreadable, so do not stop it",
             Cures.run("key refresh", keys).administered());
@@ -234,10 +234,13 @@ final class DeviceFindings {
       }
       cure.add(doctor.onlyIf("it stays disarmed"));
       return fault(
-          "device-disarmed", device, "is disarmed by its guard", cure.toArray(Step[]::new));
+          FindingCause.DEVICE_DISARMED,
+          device,
+          "is disarmed by its guard",
+          cure.toArray(Step[]::new));
     }
     return fault(
-        "share-unusable",
+        FindingCause.SHARE_UNUSABLE,
         device,
         "does not use its share of %s yet".formatted(Wording.keys(keys)),
         doctor.onlyIf("this lasts"));
@@ -253,7 +256,7 @@ final class DeviceFindings {
     return keys.isEmpty()
         ? Optional.empty()
         : fault(
-            "share-behind",
+            FindingCause.SHARE_BEHIND,
             device,
             "missed the last resharing of " + Wording.of("key", keys),
             Cures.run("key refresh", keys).administered());
@@ -280,7 +283,7 @@ final class DeviceFindings {
       }
     }
     return new Finding(
-        missing ? "share-missing" : "lock-lost",
+        missing ? FindingCause.SHARE_MISSING : FindingCause.LOCK_LOST,
         Wording.of("device", broken),
         State.NEEDS_STEP,
         String.join("; ", reasons) + effect(broken),

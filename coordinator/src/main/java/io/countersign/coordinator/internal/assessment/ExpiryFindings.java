@@ -57,7 +57,7 @@ public final class ExpiryFindings {
     String effect = shares.map(known -> known.effect(withExpiredCards(known))).orElse("");
     return List.of(
         Finding.of(
-            "expiry",
+            FindingCause.EXPIRY,
             "expiry",
             stops ? State.NEEDS_STEP : State.ADVICE,
             String.join("; ", parts) + effect,
@@ -108,7 +108,7 @@ public final class ExpiryFindings {
         .map(
             token ->
                 Finding.of(
-                    "token-expiry",
+                    FindingCause.TOKEN_EXPIRY,
                     "token " + token.name(),
                     State.ADVICE,
                     "expires at " + Instant.ofEpochSecond(token.until()),

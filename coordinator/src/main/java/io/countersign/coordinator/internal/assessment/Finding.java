@@ -3,12 +3,14 @@ package io.countersign.coordinator.internal.assessment;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
  * One cause of trouble, however many symptoms it has. What works has no finding.
  *
- * @param cause a code that programs and alerts can rely on, such as {@code lock-lost}
+ * @param cause the code of a {@link FindingCause}. It is text, because a node of a later release
+ *     may send a code that this release lacks
  * @param subject what the user owns, such as {@code key release} or {@code device amber}
  * @param text what is so, as a phrase that can follow the subject and a colon
  * @param cure steps that can succeed in this state, in order. For a loss, they clear up after it
@@ -43,8 +45,26 @@ public record Finding(String cause, String subject, State state, String text, Li
     cure = List.copyOf(cure);
   }
 
-  public static Finding of(String cause, String subject, State state, String text, Step... cure) {
+  public Finding(FindingCause cause, String subject, State state, String text, List<Step> cure) {
+    this(cause.code(), subject, state, text, cure);
+  }
+
+  public static Finding of(
+      FindingCause cause, String subject, State state, String text, Step... cure) {
     return new Finding(cause, subject, state, text, List.of(cure));
+  }
+
+  public boolean has(FindingCause wanted) {
+    return cause.equals(wanted.code());
+  }
+
+  /** Returns the cause, or empty if only another release knows its code. */
+  public Optional<FindingCause> knownCause() {
+    return FindingCause.ofCode(cause);
+  }
+
+  public Finding withCure(List<Step> steps) {
+    return new Finding(cause, subject, state, text, steps);
   }
 
   /** Returns the text and the cure in one line. */

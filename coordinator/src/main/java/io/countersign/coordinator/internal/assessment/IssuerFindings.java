@@ -42,7 +42,7 @@ public final class IssuerFindings {
     if (one.published().value().isEmpty()) {
       return Optional.of(
           Finding.of(
-              "issuer-keys-unknown",
+              FindingCause.ISSUER_KEYS_UNKNOWN,
               subject,
               State.UNKNOWN,
               "its OIDC issuer's keys were not compared with the pinned ones (%s)"
@@ -55,7 +55,7 @@ public final class IssuerFindings {
     if (!one.pinned().keys().entrySet().containsAll(published.entrySet())) {
       return Optional.of(
           Finding.of(
-              "issuer-key-unpinned",
+              FindingCause.ISSUER_KEY_UNPINNED,
               subject,
               State.NEEDS_STEP,
               "its OIDC issuer has a key that is not pinned, and jobs with its tokens are refused",
@@ -65,7 +65,7 @@ public final class IssuerFindings {
         ? Optional.empty()
         : Optional.of(
             Finding.of(
-                "issuer-key-withdrawn",
+                FindingCause.ISSUER_KEY_WITHDRAWN,
                 subject,
                 State.ADVICE,
                 "its OIDC issuer has withdrawn a key whose tokens are still accepted",

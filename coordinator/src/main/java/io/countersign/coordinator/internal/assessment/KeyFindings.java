@@ -70,7 +70,7 @@ final class KeyFindings {
       cure.add(Step.run("key", "delete", key.name()).administered());
     }
     return new Finding(
-        "key-lost",
+        FindingCause.KEY_LOST,
         "key " + key.name(),
         State.LOST,
         "will never sign again, because " + why.formatted(key.record().threshold()),
@@ -81,7 +81,8 @@ final class KeyFindings {
     String subject = "resharing of key " + order.key();
     if (!order.blocked()) {
       return Optional.of(
-          Finding.of("resharing", subject, State.ADVICE, "is under way, " + order.text()));
+          Finding.of(
+              FindingCause.RESHARING, subject, State.ADVICE, "is under way, " + order.text()));
     }
     List<CustodyView.Wait> waits = order.waitingFor();
     if (waits.stream().anyMatch(wait -> broken.contains(wait.device()))) {
@@ -96,7 +97,7 @@ final class KeyFindings {
       String key = order.phase().equals(CustodyView.COMMITTING) ? RingRecord.SWA : order.key();
       return Optional.of(
           new Finding(
-              "resharing-locked",
+              FindingCause.RESHARING_LOCKED,
               subject,
               State.NEEDS_STEP,
               "stands still, because the shares of key %s are locked".formatted(key),
@@ -114,7 +115,11 @@ final class KeyFindings {
                     .onlyIf("it cannot go on"));
     return Optional.of(
         new Finding(
-            "resharing-blocked", subject, State.NEEDS_STEP, "stands still, " + order.text(), cure));
+            FindingCause.RESHARING_BLOCKED,
+            subject,
+            State.NEEDS_STEP,
+            "stands still, " + order.text(),
+            cure));
   }
 
   private boolean isOfDevice(CustodyView.Wait wait) {
@@ -142,7 +147,7 @@ final class KeyFindings {
             >= key.record().threshold();
     return Optional.of(
         new Finding(
-            "key-locked",
+            FindingCause.KEY_LOCKED,
             "key " + key.name(),
             signs ? State.ADVICE : State.NEEDS_STEP,
             "is locked at %s%s"
@@ -159,7 +164,7 @@ final class KeyFindings {
     }
     return Optional.of(
         new Finding(
-            "lock-behind",
+            FindingCause.LOCK_BEHIND,
             "locks of key " + key.name(),
             State.NEEDS_STEP,
             "cannot be opened at %s, because a role is among their last cards, and its holders are revoked or needed for their own"
@@ -173,7 +178,7 @@ final class KeyFindings {
     if (!earlier.isEmpty()) {
       return Optional.of(
           new Finding(
-              "lock-behind",
+              FindingCause.LOCK_BEHIND,
               subject,
               State.ADVICE,
               "are for earlier cards at %s, so new cards open nothing there, and the next loss of a card can lose the share"
@@ -187,7 +192,7 @@ final class KeyFindings {
         .map(
             lock ->
                 Finding.of(
-                    "lock-problem",
+                    FindingCause.LOCK_PROBLEM,
                     subject,
                     State.ADVICE,
                     "at %s, %s".formatted(lock.device(), lock.problem())));
@@ -222,7 +227,7 @@ final class KeyFindings {
             .administered());
     return Optional.of(
         new Finding(
-            "no-spare-device",
+            FindingCause.NO_SPARE_DEVICE,
             Wording.of("key", keys),
             State.ADVICE,
             "every device is needed, so after one more loss only a backup helps",

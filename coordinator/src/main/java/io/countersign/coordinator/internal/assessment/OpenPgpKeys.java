@@ -30,7 +30,7 @@ public record OpenPgpKeys(List<Key> keys) {
     if (facts.openPgp().failed() && !facts.databaseFails() && !facts.servers().failed()) {
       return List.of(
           Finding.of(
-              "openpgp-unknown",
+              FindingCause.OPENPGP_UNKNOWN,
               "OpenPGP certificates",
               State.UNKNOWN,
               "cannot be read (" + facts.openPgp().why() + ")",
@@ -50,7 +50,7 @@ public record OpenPgpKeys(List<Key> keys) {
     List<Step> cure = new ArrayList<>(extension(key));
     cure.add(Step.byHand("publish NEW-CERT, which every user must import"));
     return new Finding(
-        "openpgp-expiry",
+        FindingCause.OPENPGP_EXPIRY,
         "OpenPGP key " + key.name(),
         over ? State.NEEDS_STEP : State.ADVICE,
         "%s %s on %s"

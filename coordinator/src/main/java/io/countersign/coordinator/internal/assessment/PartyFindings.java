@@ -33,53 +33,66 @@ public final class PartyFindings {
       case REQUESTER -> Optional.empty();
       case AGENTS ->
           party.is(Sign.UNKNOWN)
-              ? Optional.of(silent("approvers", "approvers' node", party, ""))
+              ? Optional.of(unknown(FindingCause.APPROVERS_UNKNOWN, "approvers' node", party))
               : Optional.empty();
       case COORDINATOR ->
-          party.is(Sign.HALTED)
-              ? Optional.empty()
-              : Optional.of(silent("coordinator", "coordinator", party, ""));
-      case HEARTBEAT ->
-          Optional.of(
-              silent(
-                  "source",
-                  "heartbeat source",
-                  party,
-                  effect(party, GuardPolicy::sources, GuardPolicy::need)));
-      case SATELLITE ->
-          Optional.of(
-              silent(
-                  "satellite",
-                  "satellite",
-                  party,
-                  effect(party, GuardPolicy::satellites, GuardPolicy::needSatellites)));
+          party.is(Sign.HALTED) ? Optional.empty() : Optional.of(coordinator(party));
+      case HEARTBEAT -> Optional.of(source(party));
+      case SATELLITE -> Optional.of(satellite(party));
       case SERVICE -> Optional.of(service(party));
     };
   }
 
-  private Finding silent(String kind, String noun, PartyState party, String effect) {
+  private Finding coordinator(PartyState party) {
+    return party.is(Sign.DOWN)
+        ? down(FindingCause.COORDINATOR_DOWN, "coordinator", party, "")
+        : unknown(FindingCause.COORDINATOR_UNKNOWN, "coordinator", party);
+  }
+
+  private Finding source(PartyState party) {
+    String noun = "heartbeat source";
+    String effect = effect(party, GuardPolicy::sources, GuardPolicy::need);
+    return switch (party.state()) {
+      case Sign.DOWN -> down(FindingCause.SOURCE_DOWN, noun, party, effect);
+      case Sign.UNHEARD -> unheard(FindingCause.SOURCE_UNHEARD, noun, party);
+      default -> unknown(FindingCause.SOURCE_UNKNOWN, noun, party);
+    };
+  }
+
+  private Finding satellite(PartyState party) {
+    String noun = "satellite";
+    String effect = effect(party, GuardPolicy::satellites, GuardPolicy::needSatellites);
+    return switch (party.state()) {
+      case Sign.DOWN -> down(FindingCause.SATELLITE_DOWN, noun, party, effect);
+      case Sign.UNHEARD -> unheard(FindingCause.SATELLITE_UNHEARD, noun, party);
+      default -> unknown(FindingCause.SATELLITE_UNKNOWN, noun, party);
+    };
+  }
+
+  private Finding down(FindingCause cause, String noun, PartyState party, String effect) {
     String name = party.name();
-    String subject = noun + " " + name;
-    Step doctor = Cures.at(ring, name, Step.run("doctor"));
-    if (party.is(Sign.DOWN)) {
-      String text = party.detail().isEmpty() ? "does not answer" : party.detail();
-      return new Finding(
-          kind + "-down", subject, State.NEEDS_STEP, text + effect, Cures.revive(ring, name));
-    }
-    return party.is(Sign.UNHEARD)
-        ? Finding.of(
-            kind + "-unheard",
-            subject,
-            State.NEEDS_STEP,
-            party.detail(),
-            doctor,
-            Step.byHand("let its UDP datagrams pass to those devices"))
-        : Finding.of(
-            kind + "-unknown",
-            subject,
-            State.UNKNOWN,
-            "is not known to work, because " + party.detail(),
-            doctor);
+    String text = party.detail().isEmpty() ? "does not answer" : party.detail();
+    return new Finding(
+        cause, noun + " " + name, State.NEEDS_STEP, text + effect, Cures.revive(ring, name));
+  }
+
+  private Finding unheard(FindingCause cause, String noun, PartyState party) {
+    return Finding.of(
+        cause,
+        noun + " " + party.name(),
+        State.NEEDS_STEP,
+        party.detail(),
+        Cures.at(ring, party.name(), Step.run("doctor")),
+        Step.byHand("let its UDP datagrams pass to those devices"));
+  }
+
+  private Finding unknown(FindingCause cause, String noun, PartyState party) {
+    return Finding.of(
+        cause,
+        noun + " " + party.name(),
+        State.UNKNOWN,
+        "is not known to work, because " + party.detail(),
+        Cures.at(ring, party.name(), Step.run("doctor")));
   }
 
   /**
@@ -117,11 +130,11 @@ public final class PartyFindings {
       return serviceDown(ring, name);
     }
     if (party.is(Sign.UNKNOWN)) {
-      return silent("service", "crypto service", party, "");
+      return unknown(FindingCause.SERVICE_UNKNOWN, "crypto service", party);
     }
     boolean sealed = party.is(Sign.SEALED) || party.is("unsealing");
     return Finding.of(
-        sealed ? "service-sealed" : "service-not-ready",
+        sealed ? FindingCause.SERVICE_SEALED : FindingCause.SERVICE_NOT_READY,
         "crypto service " + name,
         State.NEEDS_STEP,
         "is %s, and serves no application".formatted(party.state()),
@@ -134,7 +147,11 @@ public final class PartyFindings {
     cure.removeIf(step -> step.command().equals(unseal(node).command()));
     cure.add(unseal(node));
     return new Finding(
-        "service-down", "crypto service " + node, State.NEEDS_STEP, "does not answer", cure);
+        FindingCause.SERVICE_DOWN,
+        "crypto service " + node,
+        State.NEEDS_STEP,
+        "does not answer",
+        cure);
   }
 
   private static Step unseal(String node) {

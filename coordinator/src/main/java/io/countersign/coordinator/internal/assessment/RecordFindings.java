@@ -38,7 +38,7 @@ final class RecordFindings {
     if (!status.halted().isEmpty()) {
       return Optional.of(
           Finding.of(
-              "coordinator-halted",
+              FindingCause.COORDINATOR_HALTED,
               subject,
               State.NEEDS_STEP,
               "is halted: " + status.halted(),
@@ -47,7 +47,7 @@ final class RecordFindings {
     if (status.record() > ring.sequence()) {
       return Optional.of(
           Finding.of(
-              "records-behind",
+              FindingCause.RECORDS_BEHIND,
               "keys",
               State.UNKNOWN,
               "cannot be assessed, because this machine has record %d of %d"
@@ -59,7 +59,7 @@ final class RecordFindings {
         ? Optional.empty()
         : Optional.of(
             Finding.of(
-                "coordinator-behind",
+                FindingCause.COORDINATOR_BEHIND,
                 subject,
                 State.NEEDS_STEP,
                 "has record %d, and this requester %d, so it was put back from an older copy; it fetches records from the devices that it can reach"
@@ -74,7 +74,7 @@ final class RecordFindings {
         ? Optional.empty()
         : Optional.of(
             Finding.of(
-                "facts-unknown",
+                FindingCause.FACTS_UNKNOWN,
                 "coordinator " + name,
                 State.UNKNOWN,
                 "cannot look up its %s, so findings may be missing or out of date"
@@ -94,7 +94,7 @@ final class RecordFindings {
             .count();
     return Optional.of(
         Finding.of(
-            "record-unfinished",
+            FindingCause.RECORD_UNFINISHED,
             "record " + (ring.sequence() + 1),
             free < admin.threshold() ? State.NEEDS_STEP : State.ADVICE,
             "was signed by %s and never applied, and they sign no other"
@@ -108,7 +108,7 @@ final class RecordFindings {
         .map(
             name ->
                 Finding.of(
-                    "interim-coordinator",
+                    FindingCause.INTERIM_COORDINATOR,
                     "coordinator " + name,
                     State.NEEDS_STEP,
                     "is an interim coordinator, so resharings wait and evidence may not verify",
@@ -128,7 +128,7 @@ final class RecordFindings {
     }
     return Optional.of(
         Finding.of(
-            "admin-key-forks",
+            FindingCause.ADMIN_KEY_FORKS,
             "admin key",
             State.ADVICE,
             "needs only %d of %d devices, so a faulty coordinator can have two approved records of one number signed, which splits the ring"
@@ -143,7 +143,7 @@ final class RecordFindings {
         .map(
             one ->
                 Finding.of(
-                    "rotation-unfinished",
+                    FindingCause.ROTATION_UNFINISHED,
                     "root key of domain " + one.name(),
                     State.ADVICE,
                     "its rotation is unfinished, so the earlier key still counts",

@@ -65,7 +65,7 @@ final class UpgradeFindings {
     lacks.add("approvals do not state what was compared, and no key can be limited to formats");
     return Optional.of(
         Finding.of(
-            "ring-outdated",
+            FindingCause.RING_OUTDATED,
             "ring " + ring.name(),
             State.ADVICE,
             String.join(", ", lacks),

@@ -4,6 +4,7 @@ import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
@@ -40,7 +41,6 @@ public record UnfinishedChange(
     String awaited,
     List<String> joining,
     boolean onlyTidies) {
-  private static final String CAUSE = "change-unfinished";
 
   /** Adds this machine's unfinished changes, in place of the findings that they explain. */
   public static Assessment addTo(Assessment assessment, RingFolder folder, ApiClient api)
@@ -60,7 +60,7 @@ public record UnfinishedChange(
       } catch (IOException | EvidenceException | ApiException e) {
         own.add(
             Finding.of(
-                CAUSE,
+                FindingCause.CHANGE_UNFINISHED,
                 "a begun change",
                 State.UNKNOWN,
                 "cannot be checked: " + Causes.of(e),
@@ -126,7 +126,7 @@ public record UnfinishedChange(
           new Step(repeat.command(), "", "", "", "", "cd \"" + quoted + "\" && " + repeat.shell());
     }
     return Finding.of(
-        CAUSE,
+        FindingCause.CHANGE_UNFINISHED,
         "change '" + command.subject() + "'",
         onlyTidies ? State.ADVICE : State.NEEDS_STEP,
         "is approved, but its command ended before its last steps",
@@ -139,7 +139,7 @@ public record UnfinishedChange(
    * installed yet, or a backup that is not written yet.
    */
   private boolean explains(Finding finding, RingFolder folder) {
-    if (finding.cause().equals("backup-unconfirmed")) {
+    if (finding.has(FindingCause.BACKUP_UNCONFIRMED)) {
       return command.subject().startsWith("backup");
     }
     return joining.stream()

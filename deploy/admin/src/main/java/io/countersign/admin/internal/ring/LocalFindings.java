@@ -4,6 +4,7 @@ import io.countersign.admin.internal.backup.StandbyReport;
 import io.countersign.admin.internal.service.ServiceHealth;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.internal.backup.CopyState;
@@ -21,11 +22,11 @@ public final class LocalFindings {
     try {
       for (CopyState copy : StandbyReport.failing(folder)) {
         String subject = "hot standby of " + copy.party();
-        found.add(Finding.of("standby-stale", subject, State.NEEDS_STEP, copy.reason()));
+        found.add(Finding.of(FindingCause.STANDBY_STALE, subject, State.NEEDS_STEP, copy.reason()));
       }
     } catch (IOException | EvidenceException e) {
       String text = "cannot be checked: " + Causes.of(e);
-      found.add(Finding.of("standby-stale", "hot standbys", State.NEEDS_STEP, text));
+      found.add(Finding.of(FindingCause.STANDBY_STALE, "hot standbys", State.NEEDS_STEP, text));
     }
     return found;
   }

@@ -2,6 +2,7 @@ package io.countersign.admin.internal.ring;
 
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.coordinator.internal.history.HistoryEntry;
 import io.countersign.coordinator.internal.history.HistoryQuery;
@@ -65,7 +66,7 @@ final class MixedFormats {
             clauses.add("key " + key + " has signed as " + String.join(" and ", labels)));
     return List.of(
         Finding.of(
-            "formats-mixed",
+            FindingCause.FORMATS_MIXED,
             "ring " + ring.name(),
             Finding.State.ADVICE,
             String.join(", ", clauses)

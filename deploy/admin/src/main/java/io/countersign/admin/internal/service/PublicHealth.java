@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.site.UnitReport;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.local.internal.SystemPlace;
@@ -42,7 +43,7 @@ public final class PublicHealth {
     } catch (AdminException | IOException | GeneralSecurityException e) {
       return Optional.of(
           Finding.of(
-              "service-down",
+              FindingCause.SERVICE_DOWN,
               subject,
               State.NEEDS_STEP,
               "runs, but does not answer: " + Causes.of(e),
@@ -59,7 +60,7 @@ public final class PublicHealth {
             .at("administrator");
     return Optional.of(
         Finding.of(
-            sealed ? "service-sealed" : "service-not-ready",
+            sealed ? FindingCause.SERVICE_SEALED : FindingCause.SERVICE_NOT_READY,
             subject,
             State.NEEDS_STEP,
             text,

@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.PartyFindings;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.config.ConfigException;
@@ -56,7 +57,7 @@ public final class ServiceHealth {
         ? List.of()
         : List.of(
             Finding.of(
-                status.ready() ? "service-warning" : "service-not-ready",
+                status.ready() ? FindingCause.SERVICE_WARNING : FindingCause.SERVICE_NOT_READY,
                 ServiceAssessment.subject(status.node()),
                 status.ready() ? Finding.State.ADVICE : Finding.State.NEEDS_STEP,
                 status.reason()));
@@ -79,7 +80,7 @@ public final class ServiceHealth {
       if (!service.get("state", Calls.State.class).may().contains("findings")) {
         return List.of(
             Finding.of(
-                "service-unknown",
+                FindingCause.SERVICE_UNKNOWN,
                 subject,
                 Finding.State.UNKNOWN,
                 "runs an earlier release, which cannot tell",
@@ -93,7 +94,7 @@ public final class ServiceHealth {
     return behind
         ? List.of(
             Finding.of(
-                "service-sealed",
+                FindingCause.SERVICE_SEALED,
                 subject,
                 Finding.State.NEEDS_STEP,
                 "its store is still under an earlier root key",
@@ -131,7 +132,7 @@ public final class ServiceHealth {
         .map(status -> ofReason(status).get(0))
         .orElse(
             Finding.of(
-                "service-unknown",
+                FindingCause.SERVICE_UNKNOWN,
                 subject,
                 Finding.State.UNKNOWN,
                 "was not checked: " + Causes.of(failure)));

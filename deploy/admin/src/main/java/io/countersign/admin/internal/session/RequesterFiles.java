@@ -4,6 +4,7 @@ import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.ConfigException;
@@ -134,7 +135,7 @@ public final class RequesterFiles {
     Optional<String> name = name(folder);
     return Optional.of(
         Finding.of(
-            "requester-lost",
+            FindingCause.REQUESTER_LOST,
             name.map("requester "::concat).orElse("requester"),
             State.NEEDS_STEP,
             text,

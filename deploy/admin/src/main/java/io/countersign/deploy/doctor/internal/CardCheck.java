@@ -13,6 +13,7 @@ import io.countersign.client.internal.CheckCodes;
 import io.countersign.coordinator.internal.assessment.ExpiryFindings;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.client.internal.CardConnection;
 import io.countersign.deploy.client.internal.HeldState;
@@ -56,7 +57,7 @@ public record CardCheck(Proposer holder, String card, String approver) {
     CardLocation location = Cards.locate(card);
     String name = approver.isEmpty() ? nameOfFile(location) : approver;
     if (location.file().filter(Files::notExists).isPresent()) {
-      return replace("card-lost", name, card + " is gone", location);
+      return replace(FindingCause.CARD_LOST, name, card + " is gone", location);
     }
     Optional<PublicCard> known;
     try {
@@ -65,7 +66,7 @@ public record CardCheck(Proposer holder, String card, String approver) {
       if (location.file().filter(Files::isReadable).isEmpty()) {
         throw e;
       }
-      return replace("card-lost", name, Causes.of(e), location);
+      return replace(FindingCause.CARD_LOST, name, Causes.of(e), location);
     }
     Optional<Finding> held =
         known.flatMap(one -> ofCopies(CardReport.of(one).at(location), location));
@@ -90,7 +91,7 @@ public record CardCheck(Proposer holder, String card, String approver) {
     for (HeldState copy : copies) {
       if (copy.is(HeldAnswer.LOCKED)) {
         return fault(
-            "card-locked",
+            FindingCause.CARD_LOCKED,
             name,
             "wrong PINs have locked it at " + copy.node(),
             List.of(
@@ -99,14 +100,17 @@ public record CardCheck(Proposer holder, String card, String approver) {
       }
       if (!copy.is(HeldAnswer.DESTROYED) && !copy.is(HeldAnswer.UNKNOWN)) {
         return fault(
-            "card-unreachable",
+            FindingCause.CARD_UNREACHABLE,
             name,
             "its node %s is %s".formatted(copy.node(), copy.state()),
             List.of(Step.run("doctor").at(copy.node())));
       }
     }
     return replace(
-        "card-lost", name, "its key is destroyed or missing at every node that held it", location);
+        FindingCause.CARD_LOST,
+        name,
+        "its key is destroyed or missing at every node that held it",
+        location);
   }
 
   private Optional<Finding> atRing(CardLocation location) throws InterruptedException {
@@ -122,7 +126,7 @@ public record CardCheck(Proposer holder, String card, String approver) {
         return switch (CheckCodes.ofRefusal(String.valueOf(e.getMessage()))) {
           case "call:card" ->
               replace(
-                  "card-replaced",
+                  FindingCause.CARD_REPLACED,
                   name,
                   "the ring does not list "
                       + card
@@ -130,7 +134,7 @@ public record CardCheck(Proposer holder, String card, String approver) {
                   location);
           case "call:revoked" ->
               fault(
-                  "card-revoked",
+                  FindingCause.CARD_REVOKED,
                   name,
                   "it is revoked",
                   List.of(Step.byHand("enrol a new card under another name")));
@@ -144,11 +148,16 @@ public record CardCheck(Proposer holder, String card, String approver) {
           .filter(listed -> listed.notAfter() < now)
           .flatMap(
               listed ->
-                  fault("card-expired", name, "it has expired", List.of(ExpiryFindings.RENEW)));
+                  fault(
+                      FindingCause.CARD_EXPIRED,
+                      name,
+                      "it has expired",
+                      List.of(ExpiryFindings.RENEW)));
     }
   }
 
-  private Optional<Finding> replace(String cause, String name, String text, CardLocation location) {
+  private Optional<Finding> replace(
+      FindingCause cause, String name, String text, CardLocation location) {
     List<Step> cure = new ArrayList<>();
     if (location.file().filter(Files::exists).isPresent()) {
       String aside =
@@ -166,7 +175,8 @@ public record CardCheck(Proposer holder, String card, String approver) {
     return fault(cause, name, text, cure);
   }
 
-  private static Optional<Finding> fault(String cause, String name, String text, List<Step> cure) {
+  private static Optional<Finding> fault(
+      FindingCause cause, String name, String text, List<Step> cure) {
     return Optional.of(new Finding(cause, "card " + name, State.NEEDS_STEP, text, cure));
   }
 }

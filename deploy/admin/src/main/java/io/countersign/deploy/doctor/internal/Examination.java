@@ -4,6 +4,7 @@ import io.countersign.admin.internal.host.SiteApprovers;
 import io.countersign.admin.internal.ring.LocalFindings;
 import io.countersign.admin.internal.session.RequesterFiles;
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.deploy.config.internal.VerifiedRecords;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
@@ -86,7 +87,7 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
     } catch (IOException e) {
       return List.of(
           Finding.of(
-              "unit-unknown",
+              FindingCause.UNIT_UNKNOWN,
               "units",
               Finding.State.UNKNOWN,
               "cannot be checked: " + Causes.of(e)));
@@ -123,11 +124,10 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
   }
 
   private static Verdict hostVerdict(Finding finding) {
-    return switch (finding.cause()) {
-      case HostedNode.UNREPORTED -> Verdict.NOTE;
-      case HostedNode.OUTSIDE -> Verdict.AWAY;
-      default -> Verdict.WRONG;
-    };
+    if (finding.has(FindingCause.NODE_CLUSTER_UNKNOWN)) {
+      return Verdict.NOTE;
+    }
+    return finding.has(FindingCause.NODE_OUTSIDE_CLUSTER) ? Verdict.AWAY : Verdict.WRONG;
   }
 
   /** Returns everything as one tree. */
@@ -156,7 +156,7 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
   }
 
   private static boolean lacksShare(Finding finding, String node) {
-    return finding.cause().equals("share-missing")
+    return finding.has(FindingCause.SHARE_MISSING)
         && List.of(finding.subject().split(",? ")).contains(node);
   }
 

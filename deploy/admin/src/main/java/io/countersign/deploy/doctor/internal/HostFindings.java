@@ -5,6 +5,7 @@ import io.countersign.admin.internal.site.UnitReport;
 import io.countersign.admin.internal.site.Units;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Rebuilding;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.config.ConfigException;
@@ -59,7 +60,7 @@ final class HostFindings {
     if (host.report().text().isEmpty()) {
       found.add(
           Finding.of(
-              "unit-unknown",
+              FindingCause.UNIT_UNKNOWN,
               "units",
               Units.areAvailable() ? State.UNKNOWN : State.ADVICE,
               "systemd does not answer, so restarts and the cluster are not checked"));
@@ -73,8 +74,8 @@ final class HostFindings {
             one ->
                 one.subject().startsWith("coordinator ")
                     && one.state().isFault()
-                    && !one.cause().equals(HostedNode.OUTSIDE))) {
-      found.removeIf(one -> one.cause().equals(HostedNode.OUTSIDE));
+                    && !one.has(FindingCause.NODE_OUTSIDE_CLUSTER))) {
+      found.removeIf(one -> one.has(FindingCause.NODE_OUTSIDE_CLUSTER));
     }
     List<UnitFindings> servers = servers();
     servers.forEach(
@@ -82,7 +83,7 @@ final class HostFindings {
     if (nodes.isEmpty() && servers.isEmpty() && !folder.hasRequester()) {
       found.add(
           Finding.of(
-              "node-files-lost",
+              FindingCause.NODE_FILES_LOST,
               "this host",
               State.NEEDS_STEP,
               "has no node of this ring; the ring knows whether it should",
@@ -147,7 +148,7 @@ final class HostFindings {
         ? unit.down(host.uptime()).or(unit::disabled)
         : Optional.of(
             unit.fault(
-                "node-files-lost",
+                FindingCause.NODE_FILES_LOST,
                 "its directory is gone, and no record on this host lists it",
                 List.of(
                     Step.system("systemctl", "disable", "--now", unit.unit().name()),

@@ -5,6 +5,7 @@ import io.countersign.admin.internal.service.PublicHealth;
 import io.countersign.admin.internal.site.UnitReport.Unit;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
@@ -42,9 +43,6 @@ import java.util.Optional;
  * <p>Secrets: the node's identity, agreement and TLS keys, while they are compared with the record.
  */
 final class HostedNode {
-  static final String UNREPORTED = "node-cluster-unknown";
-  static final String OUTSIDE = "node-outside-cluster";
-
   private final RingFolder folder;
   private final RingFolder.NodeFolder files;
   private final Ring ring;
@@ -86,7 +84,7 @@ final class HostedNode {
     if (party.revoked()) {
       return unit.isWanted()
           ? fault(
-              "node-revoked",
+              FindingCause.NODE_REVOKED,
               "is revoked, but its unit is still in use",
               List.of(Step.system("systemctl", "disable", "--now", unit.name())))
           : Optional.empty();
@@ -98,7 +96,7 @@ final class HostedNode {
           ? Optional.empty()
           : Optional.of(
               new Finding(
-                  "node-files-lost",
+                  FindingCause.NODE_FILES_LOST,
                   findings.subject(),
                   State.ADVICE,
                   "its files are gone, and a console or ACME validator here would need them",
@@ -106,7 +104,7 @@ final class HostedNode {
     }
     if (!Files.exists(files.config())) {
       return fault(
-          "node-files-lost",
+          FindingCause.NODE_FILES_LOST,
           Files.exists(files.path()) ? "its directory has no node.conf" : "its directory is gone",
           cures.replaceFiles());
     }
@@ -122,13 +120,13 @@ final class HostedNode {
     boolean behind = own.sequence() < ring.sequence();
     if (behind && hasFormerKeys(config, own)) {
       return fault(
-          "node-outdated",
+          FindingCause.NODE_OUTDATED,
           "is an old copy, with keys that the ring no longer accepts",
           cures.replaceFiles());
     }
     if (isRolledBack(config)) {
       return fault(
-          "node-rolled-back",
+          FindingCause.NODE_ROLLED_BACK,
           "has halted, because its directory is an older copy. Put back the newest, or accept the loss",
           cures.acceptRollback());
     }
@@ -138,7 +136,7 @@ final class HostedNode {
         && new NodeProcess(files).find().isPresent()) {
       return Optional.of(
           Finding.of(
-              "unit-unknown",
+              FindingCause.UNIT_UNKNOWN,
               findings.subject(),
               State.ADVICE,
               "runs outside " + unit.name() + ", so only its files are checked"));
@@ -168,11 +166,15 @@ final class HostedNode {
             () ->
                 Optional.of(
                         new Finding(
-                            "node-behind", findings.subject(), State.ADVICE, lag, cures.catchUp()))
+                            FindingCause.NODE_BEHIND,
+                            findings.subject(),
+                            State.ADVICE,
+                            lag,
+                            cures.catchUp()))
                     .filter(one -> behind));
   }
 
-  private Optional<Finding> fault(String cause, String text, List<Step> cure) {
+  private Optional<Finding> fault(FindingCause cause, String text, List<Step> cure) {
     return Optional.of(findings.fault(cause, text, cure));
   }
 
@@ -180,7 +182,8 @@ final class HostedNode {
    * Returns the fault, or "unknown" if the process has only just started. It may still be joining,
    * or be about to halt.
    */
-  private Optional<Finding> faultUnlessJustStarted(String cause, String text, List<Step> cure) {
+  private Optional<Finding> faultUnlessJustStarted(
+      FindingCause cause, String text, List<Step> cure) {
     return findings.isNew(host.uptime())
         ? Optional.of(findings.unsettled("has only just started"))
         : fault(cause, text, cure);
@@ -211,7 +214,7 @@ final class HostedNode {
                                     ? step.onlyIf("its files are beyond repair")
                                     : step));
               }
-              return new Finding(found.cause(), found.subject(), found.state(), found.text(), cure);
+              return found.withCure(cure);
             });
   }
 
@@ -259,7 +262,7 @@ final class HostedNode {
     List<InetAddress> bound = host.listeners(udp ? "udp" : "tcp", port);
     if (bound.isEmpty()) {
       return faultUnlessJustStarted(
-          "node-not-listening",
+          FindingCause.NODE_NOT_LISTENING,
           "runs, but does not listen at port " + port,
           List.of(findings.restart()));
     }
@@ -270,7 +273,7 @@ final class HostedNode {
     return meant || !bound.stream().allMatch(InetAddress::isLoopbackAddress)
         ? Optional.empty()
         : fault(
-            "node-on-loopback",
+            FindingCause.NODE_ON_LOOPBACK,
             "listens only at %s, so no other host reaches it at %s"
                 .formatted(bound.get(0).getHostAddress(), party.address()),
             List.of(
@@ -283,7 +286,9 @@ final class HostedNode {
       case Readiness.INSIDE -> Optional.empty();
       case Readiness.OUTSIDE ->
           faultUnlessJustStarted(
-              OUTSIDE, "runs, but is outside the cluster: " + why, cures.catchUp());
+              FindingCause.NODE_OUTSIDE_CLUSTER,
+              "runs, but is outside the cluster: " + why,
+              cures.catchUp());
       default ->
           findings.isNew(host.uptime())
               ? Optional.of(findings.unsettled("has only just started"))
@@ -295,7 +300,7 @@ final class HostedNode {
     return ring.isInCluster(party) && !unit.get("StatusText").equals(Readiness.INSIDE)
         ? Optional.of(
             Finding.of(
-                UNREPORTED,
+                FindingCause.NODE_CLUSTER_UNKNOWN,
                 findings.subject(),
                 State.UNKNOWN,
                 "runs and listens, but has not said whether it is in the cluster; releases before 0.5.0 never do",

@@ -4,6 +4,7 @@ import io.countersign.admin.internal.site.UnitReport;
 import io.countersign.admin.internal.site.UnitReport.Unit;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
@@ -49,7 +50,7 @@ record Separation(RingFolder folder, Host host) {
         if (closed.stream().noneMatch(secret::startsWith)) {
           found.add(
               Finding.of(
-                  "secret-not-apart",
+                  FindingCause.SECRET_NOT_APART,
                   secret.toString(),
                   State.ADVICE,
                   "is private, but lies outside the directories that are closed to this host's other units",
@@ -84,7 +85,7 @@ record Separation(RingFolder folder, Host host) {
   }
 
   private static Finding open(Unit unit, String text, Step... cure) {
-    return Finding.of("unit-not-apart", "unit " + unit.name(), State.ADVICE, text, cure);
+    return Finding.of(FindingCause.UNIT_NOT_APART, "unit " + unit.name(), State.ADVICE, text, cure);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.countersign.deploy.doctor.internal;
 import io.countersign.admin.internal.site.UnitReport.Unit;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import java.time.Duration;
 import java.util.List;
@@ -24,12 +25,12 @@ record UnitFindings(String subject, Unit unit) {
         : List.of(enable);
   }
 
-  Finding fault(String cause, String text, List<Step> cure) {
+  Finding fault(FindingCause cause, String text, List<Step> cure) {
     return new Finding(cause, subject, State.NEEDS_STEP, text, cure);
   }
 
   Finding unknown(String text, Step... cure) {
-    return Finding.of("unit-unknown", subject, State.UNKNOWN, text, cure);
+    return Finding.of(FindingCause.UNIT_UNKNOWN, subject, State.UNKNOWN, text, cure);
   }
 
   /** Returns a finding if the unit is failing, stopped or not yet steady. */
@@ -48,7 +49,7 @@ record UnitFindings(String subject, Unit unit) {
                   + unit.get("ExecMainStatus");
       return Optional.of(
           fault(
-              "unit-failing",
+              FindingCause.UNIT_FAILING,
               "%s%s (%s)".formatted(how, end, cause),
               List.of(Step.byHand("remove that cause").onlyIf("it persists"), restart())));
     }
@@ -58,7 +59,7 @@ record UnitFindings(String subject, Unit unit) {
     if (!unit.isActive()) {
       return Optional.of(
           fault(
-              "unit-stopped",
+              FindingCause.UNIT_STOPPED,
               unit.isEnabled() ? "is stopped" : "is stopped, and not enabled at boot",
               start()));
     }
@@ -79,6 +80,7 @@ record UnitFindings(String subject, Unit unit) {
   Optional<Finding> disabled() {
     return unit.isEnabled()
         ? Optional.empty()
-        : Optional.of(fault("unit-disabled", "runs, but would not start at boot", start()));
+        : Optional.of(
+            fault(FindingCause.UNIT_DISABLED, "runs, but would not start at boot", start()));
   }
 }

@@ -4,6 +4,7 @@ import static io.countersign.coordinator.internal.assessment.Finding.State.ADVIC
 import static io.countersign.coordinator.internal.assessment.Finding.State.NEEDS_STEP;
 
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.web.internal.WebCertificate;
 import io.countersign.protocol.time.internal.Durations;
@@ -28,8 +29,8 @@ import java.util.stream.Stream;
 public record ServiceAssessment(
     Optional<Finding> obstacle, List<Finding> warnings, List<Finding> dualControl) {
   /** The causes of the findings about dual control. */
-  public static final Set<String> DUAL_CONTROL =
-      Set.of("not-approved", "no-dual-control", "single-factor");
+  public static final Set<FindingCause> DUAL_CONTROL =
+      Set.of(FindingCause.NOT_APPROVED, FindingCause.NO_DUAL_CONTROL, FindingCause.SINGLE_FACTOR);
 
   private static final Duration UNCONFIRMED_NOTICE = Duration.ofMinutes(1);
   private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(90);
@@ -45,7 +46,7 @@ public record ServiceAssessment(
       warnings.add(
           finding(
               facts,
-              "record-unconfirmed",
+              FindingCause.RECORD_UNCONFIRMED,
               ADVICE,
               unconfirmed(facts) + end,
               new HostSteps(facts).findCoordinator()));
@@ -100,7 +101,7 @@ public record ServiceAssessment(
   }
 
   static Finding finding(
-      ServiceFacts facts, String cause, Finding.State state, String text, Step... cure) {
+      ServiceFacts facts, FindingCause cause, Finding.State state, String text, Step... cure) {
     return Finding.of(cause, subject(facts.node()), state, text, cure);
   }
 
@@ -114,10 +115,19 @@ public record ServiceAssessment(
       case SEALED -> Optional.of(sealed(facts));
       case UNSEALING ->
           Optional.of(
-              finding(facts, "service-unsealing", NEEDS_STEP, label + ": " + stage.reason()));
+              finding(
+                  facts,
+                  FindingCause.SERVICE_UNSEALING,
+                  NEEDS_STEP,
+                  label + ": " + stage.reason()));
       case QUIESCING, STOPPED ->
           Optional.of(
-              finding(facts, "service-stopped", NEEDS_STEP, label, control("start", facts.node())));
+              finding(
+                  facts,
+                  FindingCause.SERVICE_STOPPED,
+                  NEEDS_STEP,
+                  label,
+                  control("start", facts.node())));
       case RUNNING -> whileRunning(facts);
     };
   }
@@ -131,37 +141,45 @@ public record ServiceAssessment(
                 : "repair the disk; " + error);
     String text = "cannot use its " + (facts.store().shared() ? "database" : "store");
     return facts.stage().state().isUnsealed()
-        ? finding(facts, "store-away", NEEDS_STEP, text, repair)
-        : finding(facts, "store-away", NEEDS_STEP, text, repair, unseal(facts.node()));
+        ? finding(facts, FindingCause.STORE_AWAY, NEEDS_STEP, text, repair)
+        : finding(facts, FindingCause.STORE_AWAY, NEEDS_STEP, text, repair, unseal(facts.node()));
   }
 
   private static Finding sealed(ServiceFacts facts) {
     String text = "sealed (" + facts.stage().reason() + ")";
     if (facts.stage().revoked()) {
       Step leave = Step.byHand("use another service of the domain, and stop this node");
-      return finding(facts, "service-revoked", NEEDS_STEP, text, leave);
+      return finding(facts, FindingCause.SERVICE_REVOKED, NEEDS_STEP, text, leave);
     }
     Step unseal = unseal(facts.node());
     return facts.stage().blocked()
-        ? finding(facts, "service-sealed", NEEDS_STEP, text, Step.byHand("end that cause"), unseal)
-        : finding(facts, "service-sealed", NEEDS_STEP, text, unseal);
+        ? finding(
+            facts,
+            FindingCause.SERVICE_SEALED,
+            NEEDS_STEP,
+            text,
+            Step.byHand("end that cause"),
+            unseal)
+        : finding(facts, FindingCause.SERVICE_SEALED, NEEDS_STEP, text, unseal);
   }
 
   private static Optional<Finding> whileRunning(ServiceFacts facts) {
     if (facts.noPolicy().isPresent()) {
       Step set = Step.run("service", "policy", "FILE").administered();
-      return Optional.of(finding(facts, "no-policy", NEEDS_STEP, facts.noPolicy().get(), set));
+      return Optional.of(
+          finding(facts, FindingCause.NO_POLICY, NEEDS_STEP, facts.noPolicy().get(), set));
     }
     if (facts.auditHalted().isPresent()) {
       Step free = Step.byHand("free some space, or repair the disk");
       return Optional.of(
-          finding(facts, "audit-unavailable", NEEDS_STEP, facts.auditHalted().get(), free));
+          finding(
+              facts, FindingCause.AUDIT_UNAVAILABLE, NEEDS_STEP, facts.auditHalted().get(), free));
     }
     return facts.unconfirmed().compareTo(facts.confirmWithin()) > 0
         ? Optional.of(
             finding(
                 facts,
-                "record-unconfirmed",
+                FindingCause.RECORD_UNCONFIRMED,
                 NEEDS_STEP,
                 unconfirmed(facts),
                 new HostSteps(facts).findCoordinator()))
@@ -181,7 +199,7 @@ public record ServiceAssessment(
             .orElse("whose workloads cannot log on");
     return finding(
         facts,
-        "issuer-keys-unavailable",
+        FindingCause.ISSUER_KEYS_UNAVAILABLE,
         failure.keptUntil().isPresent() ? ADVICE : NEEDS_STEP,
         "cannot fetch the keys of an OIDC issuer, " + effect,
         Step.byHand(
@@ -210,7 +228,7 @@ public record ServiceAssessment(
                 Step.byHand("renew the file that service.certificate names").at(facts.node()));
     return Optional.of(
         new Finding(
-            over ? "certificate-expired" : "certificate-expires",
+            over ? FindingCause.CERTIFICATE_EXPIRED : FindingCause.CERTIFICATE_EXPIRES,
             subject(facts.node()),
             over ? NEEDS_STEP : ADVICE,
             "its TLS certificate %s at %s".formatted(over ? "expired" : "expires", tls.end()),
@@ -219,7 +237,9 @@ public record ServiceAssessment(
 
   private static List<Finding> dualControl(ServiceFacts facts, CriticalSettings.Report report) {
     List<Finding> found = new ArrayList<>();
-    report.problems().forEach(one -> found.add(finding(facts, "not-approved", NEEDS_STEP, one)));
+    report
+        .problems()
+        .forEach(one -> found.add(finding(facts, FindingCause.NOT_APPROVED, NEEDS_STEP, one)));
     if (!report.uncontrolled().isEmpty()) {
       String names =
           report.uncontrolled().stream()
@@ -228,7 +248,7 @@ public record ServiceAssessment(
       found.add(
           finding(
               facts,
-              "no-dual-control",
+              FindingCause.NO_DUAL_CONTROL,
               ADVICE,
               "dual control is not yet in force for " + names,
               Step.byHand("add the lines that 'countersign service status' prints to the policy"),
@@ -236,7 +256,7 @@ public record ServiceAssessment(
     }
     if (!report.singleFactor().isEmpty()) {
       String text = "no second factor for " + String.join(", ", report.singleFactor());
-      found.add(finding(facts, "single-factor", ADVICE, text));
+      found.add(finding(facts, FindingCause.SINGLE_FACTOR, ADVICE, text));
     }
     return found;
   }

@@ -6,6 +6,7 @@ import static io.countersign.coordinator.internal.assessment.Finding.State.NEEDS
 import static io.countersign.coordinator.internal.assessment.Finding.State.UNKNOWN;
 
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ record StoreAssessment(ServiceFacts facts) {
     if (!keys.fragile().isEmpty()) {
       found.add(
           finding(
-              "unread-data",
+              FindingCause.UNREAD_DATA,
               UNKNOWN,
               "its store was lost or restored, so it may lack keys of %s for data that nobody has read since"
                   .formatted(String.join(", ", keys.fragile())),
@@ -61,7 +62,7 @@ record StoreAssessment(ServiceFacts facts) {
   private Finding unread() {
     return facts.store().damaged()
         ? finding(
-            "store-damaged",
+            FindingCause.STORE_DAMAGED,
             NEEDS_STEP,
             "a row of its store was changed, deleted or rolled back",
             List.of(
@@ -70,7 +71,7 @@ record StoreAssessment(ServiceFacts facts) {
                 host().restart(),
                 ServiceAssessment.unseal(facts.node())))
         : finding(
-            "keys-unknown",
+            FindingCause.KEYS_UNKNOWN,
             UNKNOWN,
             "could not take stock of its keys",
             List.of(Step.byHand("see " + host().log())));
@@ -95,11 +96,12 @@ record StoreAssessment(ServiceFacts facts) {
               "restore a backup of the database that has the keys in %s; if none has, delete that file"
                       .formatted(list)
                   + deleting);
-      return Optional.of(finding("keys-missing", NEEDS_STEP, named(keys), List.of(restore)));
+      return Optional.of(
+          finding(FindingCause.KEYS_MISSING, NEEDS_STEP, named(keys), List.of(restore)));
     }
     return Optional.of(
         finding(
-            "keys-lost",
+            FindingCause.KEYS_LOST,
             LOST,
             named(keys) + ", and no known backup is left to look in",
             List.of(
@@ -136,14 +138,21 @@ record StoreAssessment(ServiceFacts facts) {
     }
     String gone = keys.wanted().isEmpty() ? "" : " (if that is gone, create its directory empty)";
     return keys.missing() > 0
-        ? finding("keys-missing", NEEDS_STEP, named(keys) + "; try an earlier store" + gone, cure)
+        ? finding(
+            FindingCause.KEYS_MISSING,
+            NEEDS_STEP,
+            named(keys) + "; try an earlier store" + gone,
+            cure)
         : finding(
-            "store-incomplete", UNKNOWN, "its store may lack keys of an earlier one" + gone, cure);
+            FindingCause.STORE_INCOMPLETE,
+            UNKNOWN,
+            "its store may lack keys of an earlier one" + gone,
+            cure);
   }
 
   private Finding retiredRoot(List<String> labels) {
     return finding(
-        "retired-root-needed",
+        FindingCause.RETIRED_ROOT_NEEDED,
         NEEDS_STEP,
         "data has named a key that only a retired root key gives",
         List.of(
@@ -162,7 +171,7 @@ record StoreAssessment(ServiceFacts facts) {
           }
         });
     return finding(
-        "label-retired",
+        FindingCause.LABEL_RETIRED,
         NEEDS_STEP,
         "refuses new data of a label whose current version is retired",
         cure);
@@ -175,12 +184,12 @@ record StoreAssessment(ServiceFacts facts) {
             + "' lists them)";
     return facts.store().shared()
         ? finding(
-            "database-backup",
+            FindingCause.DATABASE_BACKUP,
             ADVICE,
             text + ", and it cannot see the backups of its database",
             List.of(Step.byHand("keep the database backed up")))
         : finding(
-            "keys-unsaved",
+            FindingCause.KEYS_UNSAVED,
             ADVICE,
             text + ", and no backup is known to have them all",
             host().backup(keys));
@@ -190,7 +199,7 @@ record StoreAssessment(ServiceFacts facts) {
     return new HostSteps(facts);
   }
 
-  private Finding finding(String cause, Finding.State state, String text, List<Step> cure) {
+  private Finding finding(FindingCause cause, Finding.State state, String text, List<Step> cure) {
     return new Finding(cause, ServiceAssessment.subject(facts.node()), state, text, cure);
   }
 }

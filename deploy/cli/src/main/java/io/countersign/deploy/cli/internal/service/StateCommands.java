@@ -70,7 +70,7 @@ final class StateCommands {
       Status status = report.service();
       List<String> text = new ArrayList<>(List.of(status.node() + " is " + status.state()));
       report.findings().stream()
-          .filter(finding -> !ServiceAssessment.DUAL_CONTROL.contains(finding.cause()))
+          .filter(finding -> ServiceAssessment.DUAL_CONTROL.stream().noneMatch(finding::has))
           .forEach(finding -> text.add("  finding  " + finding.sentence()));
       text.add("  address  " + service.url());
       text.add("  domain   " + status.domain());

@@ -141,25 +141,25 @@ final class Examiner {
   private boolean isFounded(Finding finding, Truth truth) {
     String name = named(finding);
     Ring ring = truth.ring();
-    return switch (finding.cause()) {
-      case "key-lost" -> true; // Judged for each key.
-      case "device-down" -> !truth.runs(name);
-      case "restore-unconfirmed" -> truth.isUnconfirmed(name);
-      case "share-missing", "share-behind" ->
+    return switch (finding.knownCause().orElseThrow()) {
+      case KEY_LOST -> true; // Judged for each key.
+      case DEVICE_DOWN -> !truth.runs(name);
+      case RESTORE_UNCONFIRMED -> truth.isUnconfirmed(name);
+      case SHARE_MISSING, SHARE_BEHIND ->
           truth.ofAnyShare(
               (key, device) -> finding.subject().contains(device) && truth.lacksShare(key, device));
-      case "lock-lost" ->
+      case LOCK_LOST ->
           truth.ofAnyShare((key, device) -> device.equals(name) && truth.hasLostLock(key, device));
-      case "key-locked" ->
+      case KEY_LOCKED ->
           !ring.policy().custody().unlock(name).equals(Custody.Storage.REQUEST)
               && truth.ofAnyShare(
                   (key, device) -> key.name().equals(name) && truth.hasLock(key, device));
-      case "resharing-locked", "resharing-blocked" ->
+      case RESHARING_LOCKED, RESHARING_BLOCKED ->
           ReshareOrder.pending(ring, world.now()).stream().anyMatch(one -> one.name().equals(name));
-      case "record-unfinished" -> !cast.checker().promised(ring.sequence() + 1).isEmpty();
-      case "lock-behind" -> truth.ofAnyShare(truth::hasLockOfTooFewPeople);
-      case "expiry" -> truth.hasExpiredCard();
-      case "backup-due" -> !truth.withoutBackup().isEmpty();
+      case RECORD_UNFINISHED -> !cast.checker().promised(ring.sequence() + 1).isEmpty();
+      case LOCK_BEHIND -> truth.ofAnyShare(truth::hasLockOfTooFewPeople);
+      case EXPIRY -> truth.hasExpiredCard();
+      case BACKUP_DUE -> !truth.withoutBackup().isEmpty();
       default -> false;
     };
   }

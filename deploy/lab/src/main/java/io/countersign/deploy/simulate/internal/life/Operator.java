@@ -2,6 +2,7 @@ package io.countersign.deploy.simulate.internal.life;
 
 import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.simulate.internal.fault.Nemesis;
 import io.countersign.deploy.simulate.internal.site.Node;
@@ -19,10 +20,10 @@ final class Operator {
   private static final Duration STARTING = Nemesis.RESTORING.multipliedBy(2);
 
   /** The finding of a resharing that needs only time. */
-  private static final String UNDER_WAY = "resharing";
+  private static final FindingCause UNDER_WAY = FindingCause.RESHARING;
 
   /** Advice that is not followed, because a life tests the version of records that it drew. */
-  private static final String OUTDATED = "ring-outdated";
+  private static final FindingCause OUTDATED = FindingCause.RING_OUTDATED;
 
   private final Life.Cast cast;
   private final Examiner examiner;
@@ -56,8 +57,8 @@ final class Operator {
       Assessment assessment = examiner.examine();
       left =
           assessment.findings().stream()
-              .filter(one -> !one.cause().equals(OUTDATED))
-              .filter(one -> advice || one.state().isFault() || one.cause().equals(UNDER_WAY))
+              .filter(one -> !one.has(OUTDATED))
+              .filter(one -> advice || one.state().isFault() || one.has(UNDER_WAY))
               .toList();
       if (left.isEmpty() || Examiner.isCalledLost(assessment, RingRecord.SWA)) {
         return true;
@@ -76,7 +77,7 @@ final class Operator {
 
   /** Takes the steps in order, and stops at one that fails. */
   private boolean cure(Finding finding) {
-    if (finding.cause().equals(UNDER_WAY)) {
+    if (finding.has(UNDER_WAY)) {
       return cast.calls().await(commands::isQuiet, TIMEOUT);
     }
     for (Step step : finding.cure()) {

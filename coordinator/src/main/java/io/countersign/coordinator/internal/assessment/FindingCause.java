@@ -1,0 +1,183 @@
+package io.countersign.coordinator.internal.assessment;
+
+import java.util.Arrays;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The causes that a {@link Finding} can have. Programs and alerts rely on their codes, which follow
+ * from the constants' names, so never rename one.
+ */
+public enum FindingCause {
+  // The ring: docs/reference/codes.md
+  KEY_LOST,
+  KEY_LOCKED,
+  LOCK_LOST,
+  SHARE_MISSING,
+  LOCK_BEHIND,
+  LOCK_PROBLEM,
+  DEVICE_DOWN,
+  DEVICE_HALTED,
+  RECORD_DIFFERS,
+  DEVICE_DISARMED,
+  BUILD_NOT_NAMED,
+  SHARE_UNUSABLE,
+  BUILD_DIFFERS,
+  SHARE_NOT_STORED,
+  RESTORE_UNCONFIRMED,
+  SHARE_BEHIND,
+  APPROVERS_DOWN,
+  APPROVERS_HALTED,
+  APPROVERS_LOCKED,
+  SOURCE_DOWN,
+  SOURCE_UNHEARD,
+  SATELLITE_DOWN,
+  SATELLITE_UNHEARD,
+  COORDINATOR_DOWN,
+  SERVICE_DOWN,
+  SERVICE_SEALED,
+  SERVICE_NOT_READY,
+  APPROVERS_UNKNOWN,
+  SOURCE_UNKNOWN,
+  SATELLITE_UNKNOWN,
+  COORDINATOR_UNKNOWN,
+  SERVICE_UNKNOWN,
+  CARD_LOST,
+  CARD_LOCKED,
+  FACTS_UNKNOWN,
+  NO_QUORUM,
+  NO_SPARE_APPROVER,
+  NO_SPARE_DEVICE,
+  RESHARING,
+  RESHARING_LOCKED,
+  RESHARING_BLOCKED,
+  BACKUP_UNCONFIRMED,
+  CHANGE_UNFINISHED,
+  BACKUP_DUE,
+  STANDBY_STALE,
+  OPENPGP_EXPIRY,
+  OPENPGP_UNKNOWN,
+  EXPIRY,
+  TOKEN_EXPIRY,
+  COORDINATOR_HALTED,
+  COORDINATOR_BEHIND,
+  RECORDS_BEHIND,
+  REQUESTS_NOT_ARCHIVED,
+  INTERIM_COORDINATOR,
+  RECORD_UNFINISHED,
+  ROTATION_UNFINISHED,
+  REQUESTER_LOST,
+  CARD_REPLACED,
+  CARD_REVOKED,
+  CARD_EXPIRED,
+  CARD_UNREACHABLE,
+  FORMATS_MIXED,
+  RING_OUTDATED,
+  ADMIN_KEY_FORKS,
+  CA_CHAIN_REPLACED,
+  CA_CERTIFICATE_EXPIRING,
+  CA_CERTIFICATE_EXPIRED,
+  CA_CERTIFICATE_MISSING,
+  DATABASE_CERTIFICATE_EXPIRING,
+  DATABASE_CERTIFICATE_EXPIRED,
+  DATABASE_REPLICA_BEHIND,
+  DATABASE_MEMBER_SILENT,
+  DATABASE_UNKNOWN,
+  CA_DATABASE_REBUILDING,
+  CA_COPIES_UNREAD,
+  CA_CERTIFICATES_MISSING,
+  CA_INVENTORY_PARTIAL,
+  CA_COPIES_UNSUPPORTED,
+  CA_COPIES_FAILING,
+  CA_DATABASE_BEHIND,
+  CA_DATABASE_LOST,
+  CA_DATABASE_AWAY,
+  CA_DATABASE_UNKNOWN,
+  CRL_EXPIRING,
+  CRL_EXPIRED,
+  CRL_UNPUBLISHED,
+  CRL_UNKNOWN,
+  VALIDATORS_TOO_FEW,
+  VALIDATOR_UNREADY,
+  VALIDATORS_UNKNOWN,
+  ACME_TLS_EXPIRING,
+  ACME_TLS_EXPIRED,
+  ACME_SERVER_SILENT,
+  ISSUER_KEY_UNPINNED,
+  ISSUER_KEY_WITHDRAWN,
+  ISSUER_KEYS_UNKNOWN,
+
+  // A host: docs/operate/operating.md
+  UNIT_STOPPED,
+  UNIT_DISABLED,
+  UNIT_FAILING,
+  NODE_CLUSTER_UNKNOWN,
+  UNIT_UNKNOWN,
+  NODE_ROLLED_BACK,
+  NODE_FILES_LOST,
+  NODE_OUTDATED,
+  NODE_ON_LOOPBACK,
+  NODE_NOT_LISTENING,
+  NODE_REVOKED,
+  NODE_OUTSIDE_CLUSTER,
+  UNIT_NOT_APART,
+  SECRET_NOT_APART,
+  NODE_BEHIND,
+
+  // A crypto service: docs/service/service-operators.md
+  SERVICE_UNSEALING,
+  SERVICE_STOPPED,
+  SERVICE_REVOKED,
+  STORE_AWAY,
+  NO_POLICY,
+  AUDIT_UNAVAILABLE,
+  RECORD_UNCONFIRMED,
+  STORE_INCOMPLETE,
+  KEYS_MISSING,
+  KEYS_LOST,
+  RETIRED_ROOT_NEEDED,
+  LABEL_RETIRED,
+  STORE_DAMAGED,
+  KEYS_UNKNOWN,
+  UNREAD_DATA,
+  SERVICE_WARNING,
+  KEYS_UNSAVED,
+  DATABASE_BACKUP,
+  ISSUER_KEYS_UNAVAILABLE,
+  CERTIFICATE_EXPIRES,
+  CERTIFICATE_EXPIRED,
+  NOT_APPROVED,
+  NO_DUAL_CONTROL,
+  SINGLE_FACTOR;
+
+  private static final Map<String, FindingCause> BY_CODE =
+      Arrays.stream(values()).collect(Collectors.toUnmodifiableMap(FindingCause::code, one -> one));
+
+  /** Returns the cause with this code, or empty if this release has none. */
+  public static Optional<FindingCause> ofCode(String code) {
+    return Optional.ofNullable(BY_CODE.get(code));
+  }
+
+  /** Returns the code in JSON and metrics, such as {@code lock-lost}. */
+  public String code() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Returns true if the cause is the state of a crypto service as a whole. */
+  boolean isServiceState() {
+    return switch (this) {
+      case SERVICE_DOWN,
+          SERVICE_SEALED,
+          SERVICE_NOT_READY,
+          SERVICE_UNKNOWN,
+          SERVICE_UNSEALING,
+          SERVICE_STOPPED,
+          SERVICE_REVOKED,
+          SERVICE_WARNING ->
+          true;
+      default -> false;
+    };
+  }
+}
