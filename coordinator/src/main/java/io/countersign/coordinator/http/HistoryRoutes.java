@@ -20,6 +20,7 @@ import io.countersign.coordinator.internal.history.HistoryPage;
 import io.countersign.coordinator.internal.history.HistoryPager;
 import io.countersign.coordinator.internal.history.HistoryQuery;
 import io.countersign.coordinator.internal.history.RequestHistory;
+import io.countersign.coordinator.internal.history.UsedFormats;
 import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
@@ -89,6 +90,16 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
                     () ->
                         Problem.badRequest("after is not of this search: start again without it")))
         .thenApply(page -> format.equals("csv") ? csv(page, after.isEmpty()) : Routes.ok(page));
+  }
+
+  /** Answers with the formats of the latest signatures of all requesters. */
+  CompletionStage<HttpResponse> formats(String caller) {
+    HistoryQuery signed = new HistoryQuery(Map.of("state", RequestView.SIGNED));
+    var call = new HistoryPager.Call(signed, HistoryPager.Sight.ALL, "", HistoryPage.MOST);
+    return asker
+        .ask(CoordinatorCommand.ListAll::new)
+        .thenCompose(list -> available(history.page(caller, list.requests(), call)))
+        .thenApply(page -> Routes.ok(UsedFormats.of(page.orElseThrow().requests())));
   }
 
   /** Only the first page has the head, so that the pages add up to one file. */

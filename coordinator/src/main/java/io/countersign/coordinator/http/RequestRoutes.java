@@ -79,6 +79,7 @@ final class RequestRoutes {
         path(
             "history",
             () -> onGet(() -> history.list(request, requester, Sight.ofRequester(requester)))),
+        path("formats", () -> onGet(() -> history.formats(requester))),
         path("grants", () -> onGet(() -> mandates.grants(request, requester))),
         pathPrefix(segment(), prefix -> oneRequest(request, prefix, requester)));
   }

@@ -242,6 +242,7 @@ class ApiDescriptionTest {
     calls.put("overviewRequests", () -> overview("/requests"));
     calls.put("timeline", () -> overview("/requests/" + request.id().hex()));
     calls.put("requestHistory", () -> api.send("/v1/requests/history", "", ""));
+    calls.put("usedFormats", () -> api.send("/v1/requests/formats", "", ""));
     calls.put("inboxHistory", () -> api.call(people, "bo", "/v1/inbox/history", ""));
     calls.put("overviewHistory", () -> overview("/history"));
     calls.put("endedRequest", () -> overview("/history/" + request.id().hex()));

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.coordinator.MandateSamples;
+import io.countersign.coordinator.internal.history.UsedFormats;
 import io.countersign.coordinator.internal.request.SubjectMark;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
@@ -16,11 +18,13 @@ import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,5 +104,15 @@ class SubjectApiTest {
     assertThat(found.findValuesAsText("title")).containsExactly("batch", "app.tar");
     assertThat(found.at("/1/file/size").asLong()).isEqualTo(7);
     assertThat(found("old.tar").findValuesAsText("title")).containsExactly("old.tar");
+  }
+
+  @Test
+  void anotherRequesterLearnsTheFormatsOfAKey() throws Exception {
+    json(sign("a", FILE));
+    json(sign("b", null));
+
+    String body = api.sendAs(TestRing.VISITOR, "GET", "/v1/requests/formats", "").body();
+    assertThat(Json.read("api", body.getBytes(StandardCharsets.UTF_8), UsedFormats.class).keys())
+        .isEqualTo(Map.of("main", Set.of("raw", "sshsig")));
   }
 }

@@ -18,6 +18,7 @@ import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.history.HistoryPage;
 import io.countersign.coordinator.internal.history.HistoryQuery;
+import io.countersign.coordinator.internal.history.UsedFormats;
 import io.countersign.coordinator.internal.retention.ArchivingView;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeKeys;
@@ -193,6 +194,11 @@ public final class ApiClient {
     return read(
         get("/v1/requests/history?" + query.parameters(limit, after), Duration.ZERO),
         HistoryPage.class);
+  }
+
+  /** Returns the formats of the ring's latest signatures. The type is internal. */
+  public UsedFormats usedFormats() throws InterruptedException {
+    return read(get("/v1/requests/formats", Duration.ZERO), UsedFormats.class);
   }
 
   /** Returns a signed request's signature, unverified. */
