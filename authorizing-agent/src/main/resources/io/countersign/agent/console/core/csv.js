@@ -4,7 +4,7 @@ import { LAST_SECOND } from './request.js';
 /** @import {Decision, Entry} from './history.js' */
 
 /** The first line. Without the byte-order mark, Excel would not read UTF-8. */
-export const HEAD = '\ufeffid,state,accepted,ended,key,purpose,algorithm,requester,name,size,digest,note,job,under,approved,refused,reason\r\n';
+export const HEAD = '\ufeffid,state,accepted,ended,key,purpose,algorithm,requester,name,size,digest,note,job,under,approved,refused,reason,compared\r\n';
 
 export const CERTIFICATES_HEAD = '\ufeffserial,names,keyId,notAfter,state,revoked,reason\r\n';
 
@@ -34,9 +34,10 @@ export const certificateLine = ({ serial, names, keyId, notAfter, state, revoked
 export function line(entry) {
   const job = Object.keys(entry.job).sort().map((label) => `${label} ${entry.job[label]}`);
   const lists = [entry.approvals.map(who), entry.refusals.map((no) => `${who(no)}: ${no.text}`)];
+  const compared = entry.approvals.filter(({ seen }) => seen === 'matched').map(who);
   return `${[
     text(entry.id), text(entry.state), time(entry.accepted), time(entry.ended),
     ...[entry.key, entry.purpose, entry.algorithm, entry.requester, entry.name].map(text), entry.size < 0 ? '' : Number(entry.size),
-    ...[entry.digest, entry.note, job.join(', '), entry.under, ...lists.map((list) => list.join(', ')), entry.reason].map(text),
+    ...[entry.digest, entry.note, job.join(', '), entry.under, ...lists.map((list) => list.join(', ')), entry.reason, compared.join(', ')].map(text),
   ].join(',')}\r\n`;
 }

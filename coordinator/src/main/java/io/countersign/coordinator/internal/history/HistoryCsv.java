@@ -1,6 +1,7 @@
 package io.countersign.coordinator.internal.history;
 
 import io.countersign.coordinator.internal.history.HistoryEntry.Decision;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import java.time.Instant;
 import java.util.List;
@@ -17,7 +18,7 @@ public final class HistoryCsv {
   /** The first line. Without the byte-order mark, Excel would not read UTF-8. */
   public static final String HEAD =
       "\uFEFFid,state,accepted,ended,key,purpose,algorithm,requester,name,size,digest,note,job,"
-          + "under,approved,refused,reason\r\n";
+          + "under,approved,refused,reason,compared\r\n";
 
   private static final Pattern INVISIBLE =
       Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}&&[^\\n\\u200c\\u200d]]");
@@ -56,7 +57,12 @@ public final class HistoryCsv {
             text(entry.under()),
             text(joined(entry.approvals().stream().map(Decision::who))),
             text(joined(entry.refusals().stream().map(no -> no.who() + ": " + no.text()))),
-            text(entry.reason()))
+            text(entry.reason()),
+            text(
+                joined(
+                    entry.approvals().stream()
+                        .filter(one -> Seen.MATCHED.label().equals(one.seen()))
+                        .map(Decision::who))))
         .collect(Collectors.joining(",", "", "\r\n"));
   }
 
