@@ -11,12 +11,14 @@ import io.countersign.deploy.cli.internal.options.RingPin;
 import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Document;
+import io.countersign.deploy.review.internal.EvidenceScope;
 import io.countersign.deploy.review.internal.EvidenceText;
 import io.countersign.deploy.review.internal.EvidenceView;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
+import io.countersign.protocol.offline.Subject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -90,14 +92,17 @@ public final class CombineCommand implements Callable<Integer> {
     Document document = EvidenceFiles.document(file);
     EvidenceReport found =
         EvidenceFiles.checked(
-            () ->
-                EvidenceCheck.reportUnder(
-                    given,
-                    pin.verify(given.records()),
-                    EvidenceFiles.subject(document),
-                    Optional.empty()));
+            () -> {
+              Subject signed = EvidenceFiles.subject(document);
+              EvidenceReport report =
+                  EvidenceCheck.reportUnder(
+                      given, pin.verify(given.records()), signed, Optional.empty());
+              EvidenceScope.requireOwnBytes(report.findings().request(), signed);
+              return report;
+            });
     target.write(found.findings().signature().octets());
     EvidenceText.lines(found).forEach(Console::say);
+    EvidenceScope.doubt(found.findings().request(), document.content()).ifPresent(Console::say);
     if (!trusted) {
       Console.say(
           "no --ring was given, so the ring and key are not authenticated: run verify with a public"

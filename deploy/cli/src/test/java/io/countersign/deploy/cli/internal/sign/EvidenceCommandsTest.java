@@ -110,6 +110,21 @@ class EvidenceCommandsTest {
   }
 
   @Test
+  void combineVouchesForNoOtherFileThanTheRequestNames() throws IOException {
+    var named = new FileSubject("app.tar", 7, "ab".repeat(32), "sshsig", Map.of());
+    var identity = RING.identity(TestRing.REQUESTER);
+    SignedRequest other =
+        SignedRequest.sign(
+            REQUEST.request().withSubject(named), identity.publicKey().serial(), identity::sign);
+    Files.write(evidence, TestEvidence.of(RING, other, AT).octets());
+    Files.delete(signature);
+
+    assertThat(run("combine", evidence.toString(), file.toString(), "--home", folder.toString()))
+        .isEqualTo(6);
+    assertThat(signature).doesNotExist();
+  }
+
+  @Test
   void takesAConnectionFile() throws IOException {
     var coordinator =
         new ClientConfig.Coordinator(TestRing.COORDINATOR, Endpoint.parse("127.0.0.1:1"));
