@@ -21,6 +21,9 @@ approved ca csr --key strict --subject 'O=Example,CN=Strict' -o strict.csr
 must openssl req -verify -noout -in strict.csr
 finished key settings strict --no-owner-consent --unlock request --yes
 finished key refresh strict --yes
+soon 4 'pending person  pia' cs ring rehearse --key strict
+for name in pia ravi; do says 0 'has answered' at $name rehearse --card "$(card_of $name)"; done
+soon 0 'proved  person  ravi' cs ring rehearse --key strict
 
 sign=(sign dist/app.tar dist/lib.tar --key strict --as openpgp -o signed/ --evidence)
 says '[45]' 'only approvers who compare their own copy count' cs "${sign[@]}" --wait 0
@@ -37,3 +40,7 @@ soon 0 'compared with their own copy: pia, ravi' cs request list --key strict --
 # Machines approve for the admin key at once, so only the key's own people can be missing.
 approved key limits strict --compare optional --yes
 says 0 'compare  *optional' cs key limits strict
+
+finished backup amber --custodians pia,ravi --need 2 -o usb --yes
+with_cards pia ravi
+says 0 'key strict: ' cs backup verify usb/amber-*.backup "${cards[@]}"

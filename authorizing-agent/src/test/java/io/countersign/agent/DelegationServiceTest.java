@@ -167,6 +167,17 @@ class DelegationServiceTest {
   }
 
   @Test
+  void aRoleHasSeenWhatItsHolderSaw() throws InterruptedException {
+    enrolPeople(false);
+    String role = client.role("desk", List.of("ben"), "127.0.0.1:7443", "code").orElseThrow();
+    setHolders(enrol(RingChange.of(ring), role), "ben");
+    records.add(people.upgrade(ring, 6));
+    seen = Optional.of(Seen.MATCHED);
+
+    assertThat(verified(act("ben", APPROVE, "", REQUEST)).seen()).contains(Seen.MATCHED);
+  }
+
+  @Test
   void aDelegateWhoStatesNothingLeavesTheApprovalWithoutAStatement() throws InterruptedException {
     String certificate = delegate(2, 0);
     records.add(people.upgrade(ring, 6));

@@ -24,6 +24,9 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Seen;
+import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.evidence.internal.delegation.Via;
@@ -37,6 +40,7 @@ import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.management.ManagementFactory;
@@ -163,6 +167,45 @@ class HeldKeyTest {
       assertThatThrownBy(() -> card.sign(refused)).isInstanceOf(CardException.class);
     }
     assertThat(status().counter()).isEqualTo(before);
+  }
+
+  @Test
+  void statesWhatItsOwnerSawInPersonAndAsAPlainDelegate() {
+    enrol();
+    people.upgrade(ring, 6);
+    HeldCard card = open(PIN);
+    Instant now = Instant.now();
+    SignedRequest request =
+        MADE.request(new byte[1], SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, "any", now);
+    Ring.Party device = ring.party("device-1").orElseThrow();
+    Via delegated =
+        new Via(
+            new TestDelegation(people, ring).plain("bo", "ada", now.plusSeconds(600)), List.of());
+
+    Map.of("ada", Via.NONE, "bo", delegated)
+        .forEach(
+            (agent, via) -> {
+              Approval approval =
+                  new Approval(
+                      1,
+                      request.id().hex(),
+                      device.name(),
+                      device.serial(),
+                      request.request().digest(),
+                      "main",
+                      "document",
+                      agent,
+                      now.getEpochSecond(),
+                      now.getEpochSecond() + 60);
+              String signed =
+                  ApprovalV2.of(approval, AgentKind.PERSON, "", via)
+                      .withSeen(Seen.MATCHED)
+                      .sign(serial(), card::sign)
+                      .jws()
+                      .text();
+              assertThat(SignedApproval.verified(signed, request, ring, device, now).seen())
+                  .contains(Seen.MATCHED);
+            });
   }
 
   @Test

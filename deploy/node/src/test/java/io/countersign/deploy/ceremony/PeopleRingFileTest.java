@@ -12,6 +12,7 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.testing.TestLimits;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -86,6 +87,21 @@ class PeopleRingFileTest {
     assertThatThrownBy(
             () -> RingOfPeople.plan(folder, mixed.replace("amber-server", "basalt-server")))
         .hasMessageContaining("basalt has split = off");
+  }
+
+  @Test
+  void fromVersionFiveAKeyCanBeLimitedToAFormat() throws IOException {
+    String text =
+        RingOfPeople.TEXT
+            .replace("version = 2", "version = 5")
+            .replaceAll("name = (amber|basalt),", "$0 split = off,")
+            .replace(
+                "veto = true",
+                "limits { format = sshsig, compare = always, permit = [ \"namespace:git\" ] }");
+    Plan plan = Plan.read(RingOfPeople.plan(folder, text).octets());
+
+    assertThat(PlanAccess.of(plan).policy().limits())
+        .containsExactly(TestLimits.limits("format=sshsig compare=always +namespace:git"));
   }
 
   @Test
