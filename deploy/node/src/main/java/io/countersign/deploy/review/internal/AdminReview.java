@@ -1,6 +1,7 @@
 package io.countersign.deploy.review.internal;
 
 import io.countersign.coordinator.internal.survival.AcceptedLoss;
+import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -105,6 +106,11 @@ final class AdminReview {
         consent.configuration().hasSameContent(ring.configuration())
             ? Feature.DIRECT_UPGRADE.version()
             : ring.formatVersion();
+    if (version > ring.formatVersion()) {
+      page.note(
+          "A consent names no record version. This one also allows version %d, which releases before %s cannot use."
+              .formatted(ChosenVersion.LATEST.records(), ChosenVersion.LATEST.release()));
+    }
     List<Change> changes = changes("Owners' consent", ring, consent.configuration(), version, page);
     return page.finish(
         "consent",
