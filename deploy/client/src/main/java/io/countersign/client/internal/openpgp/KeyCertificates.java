@@ -7,6 +7,7 @@ import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Fetches, checks and uploads the OpenPGP certificates of a ring's keys. The coordinator stores
@@ -28,7 +28,6 @@ import java.util.Set;
  * that has lost it.
  */
 public record KeyCertificates(RingAccess access) {
-  private static final Set<String> FORMATS = Set.of("openpgp", "openpgp-clear", "rpm");
   private static final int NOT_FOUND = 404;
 
   private record Body(Octets certificate) {}
@@ -191,7 +190,7 @@ public record KeyCertificates(RingAccess access) {
   }
 
   private static boolean isOpenPgp(String format) {
-    return FORMATS.stream().anyMatch(format::equalsIgnoreCase);
+    return FormatGroup.OPENPGP.formats().stream().anyMatch(format::equalsIgnoreCase);
   }
 
   public static byte[] armored(Octets certificate) throws IOException {
