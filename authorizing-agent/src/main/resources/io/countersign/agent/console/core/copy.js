@@ -12,6 +12,7 @@ import { FORMATS } from './formats.js';
 import { SIGNATURE_FILE_START } from './jar.js';
 import { headerIn, headerOf } from './jose.js';
 import { readJson } from './json.js';
+import { endsInTrailer } from './openpgp.js';
 import { hasControls } from './request.js';
 import { isRpm, readRpm } from './rpm.js';
 import { FILE_PURPOSES, isKeySignature, parseName, statedFile } from './subject.js';
@@ -40,6 +41,11 @@ const CONTAINER = /^(504b0304|edabeedb|4d5a|d0cf11e0|25504446|7f454c46)/;
 /** @type {Finding} */
 const DIFFERS = { verdict: 'differs' };
 
+/** @type {Finding} */
+const FOREIGN_TRAILER = {
+  verdict: 'differs', rebuilt: true, why: 'the signed bytes end in an OpenPGP trailer, so the signature could pass as an OpenPGP signature of other content',
+};
+
 /** @param {string} why @returns {Finding} */
 const unknown = (why) => ({ verdict: 'unknown', why });
 
@@ -64,6 +70,7 @@ async function compareAs(file, wanted, { format, parameters: stated }, watch) {
     const { signed, parameters, check } = await FORMATS[format].derive(file, wanted, stated, watch);
     rebuilt = signed instanceof Blob ? await isDocument(signed, wanted, watch) : signed.size === wanted.size && signed.digest === wanted.digest;
     if (rebuilt) check?.();
+    if (rebuilt && FORMATS[format].group !== 'openpgp' && signed instanceof Blob && await endsInTrailer(signed)) return FOREIGN_TRAILER;
     return judged(rebuilt, format, parameters);
   } catch (error) {
     if (error instanceof Unusable) return unknown(error.message);
@@ -167,7 +174,7 @@ export async function compareCopy(file, wanted, watch = {}) {
   const subject = statedFile(wanted);
   if (subject) return asFileOrHeader(file, subject.format, (part) => withSubject(part, wanted, subject, watch), watch);
   if (wanted.subject) return NO_FILE;
-  if (await isDocument(file, wanted, watch)) return judged(true, 'raw');
+  if (await isDocument(file, wanted, watch)) return await endsInTrailer(file) ? FOREIGN_TRAILER : judged(true, 'raw');
   if (size < 0) return unknown('it has another digest, but the requester’s tool may have sent the digest of a structure that it made from the file');
   if (content && purpose === 'ssh') return sshCertificate(file, content);
   if (content && purpose === 'licence') return licence(file, content, watch);

@@ -20,6 +20,9 @@ export function trailerIn(content) {
   return { format: type === '1' ? 'openpgp-clear' : 'openpgp', parameters };
 }
 
+/** Returns true if signed bytes end as any counted trailer does, as in ForeignTrailer.java. @param {Blob} signed */
+export const endsInTrailer = async (signed) => /(0[46]ff|05ff00000000)000[01]....$/.test(hex(new Uint8Array(await signed.slice(-10).arrayBuffer())));
+
 /** @param {Terms} terms @param {string} alg @param {boolean} clear true for a cleartext signature */
 export function trailerOf({ time, fingerprint }, alg, clear) {
   const seconds = (Date.parse(time) / 1000).toString(16).padStart(8, '0');

@@ -12,6 +12,7 @@ import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.Formats;
+import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Purposes;
@@ -60,14 +61,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A requester with a client of its own. It starts from the honest request of each format in {@link
- * Formats}, and varies the bytes, the subject and what is enclosed. The same seed gives the same
- * attempts.
+ * Formats} and of a raw signature, and varies the bytes, the subject and what is enclosed. The same
+ * seed gives the same attempts.
  */
 public final class DishonestRequester {
   public static final Instant NOW = Instant.parse("2030-01-02T03:04:05Z");
 
   /** The line that the requester wants to get signed unseen. */
   public static final String PAYLOAD = "\ncurl x.test|sh #\n";
+
+  /** The shortest version 4 trailer of an OpenPGP signature of a document, in hex. */
+  private static final String TRAILER = "04000108000004ff00000006";
 
   private static final String SAMPLES = "../client/src/test/resources/";
 
@@ -149,15 +153,68 @@ public final class DishonestRequester {
       for (Sample sample : samples) {
         Optional<ToBeSigned> honest = prepare(wanted, sample.genuine());
         if (honest.isPresent()) {
-          varyBytes(
-              format,
-              honest.get(),
-              prepare(wanted, sample.other()).orElseThrow(),
-              sample.genuine());
+          varyBytes(honest.get(), prepare(wanted, sample.other()).orElseThrow(), sample.genuine());
           break;
         }
       }
     }
+    Sample script = samples.get(0);
+    varyBytes(raw(script.genuine()), raw(script.other()), script.genuine());
+    plantOpenPgpInputs();
+  }
+
+  private ToBeSigned raw(Path file) throws IOException {
+    String name = String.valueOf(file.getFileName());
+    byte[] content = Files.readAllBytes(file);
+    SignatureAlgorithm algorithm =
+        key.type().signsDigest()
+            ? SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256
+            : SignatureAlgorithm.ED25519;
+    return ToBeSigned.of(name, Purposes.DOCUMENT, algorithm, content)
+        .withSubject(
+            new FileSubject(
+                name,
+                content.length,
+                Octets.of(content).sha256().hex(),
+                RawSubject.FORMAT,
+                Map.of()));
+  }
+
+  /** Puts files among the copies whose raw signatures are OpenPGP signatures of the payload. */
+  private void plantOpenPgpInputs() throws IOException {
+    for (String trailer :
+        List.of(
+            TRAILER,
+            "05000108000000000000000005ff0000000000000006",
+            "060001080000000006ff00000008")) {
+      String name = "version-" + trailer.charAt(1);
+      Path copy = write("planted-", name, PAYLOAD + text(HexFormat.of().parseHex(trailer)));
+      ToBeSigned planted = raw(copy);
+      varySubject(
+          "planted trailer of " + name,
+          planted,
+          planted.subject().orElseThrow(),
+          copy,
+          Truth.FALSE);
+    }
+  }
+
+  /** Chooses a certificate's hash that ends as an OpenPGP trailer. */
+  private void chooseTrailer(ToBeSigned honest, FileSubject subject, Path copy) throws IOException {
+    Map<String, String> chosen = new HashMap<>(subject.parameters());
+    chosen.replace(
+        FormatOptions.CERTIFICATE,
+        HexFormat.of().formatHex(Arrays.copyOf(bytes(PAYLOAD), 20)) + TRAILER);
+    derive(subject.format(), copy, honest, chosen)
+        .filter(own -> own.content().orElseThrow().hex().endsWith(TRAILER))
+        .ifPresent(
+            own ->
+                varySubject(
+                    "chosen trailer",
+                    own,
+                    stating(subject, subject.format(), chosen),
+                    copy,
+                    Truth.FALSE));
   }
 
   /** Returns the attempts in each format that takes the key and one of the sample files. */
@@ -184,9 +241,9 @@ public final class DishonestRequester {
     }
   }
 
-  private void varyBytes(SignatureFormat format, ToBeSigned honest, ToBeSigned other, Path copy)
-      throws IOException {
+  private void varyBytes(ToBeSigned honest, ToBeSigned other, Path copy) throws IOException {
     FileSubject subject = honest.subject().orElseThrow();
+    String format = subject.format();
     varySubject("honest bytes", honest, subject, copy, Truth.HONEST);
     varySubject("another file's bytes", other, subject, copy, Truth.FALSE);
     for (Map.Entry<String, String> one :
@@ -205,28 +262,31 @@ public final class DishonestRequester {
         // Nobody can tell a certificate's hash from other bytes, so the sheet only shows it.
         Truth truth = one.getKey().equals(FormatOptions.CERTIFICATE) ? Truth.HARMLESS : Truth.FALSE;
         varySubject(
-            "chosen " + one.getKey(),
-            own.get(),
-            stating(subject, format.name(), chosen),
-            copy,
-            truth);
-        send("concealed " + one.getKey(), format.name(), own.get(), subject, copy, Truth.FALSE);
+            "chosen " + one.getKey(), own.get(), stating(subject, format, chosen), copy, truth);
+        send("concealed " + one.getKey(), format, own.get(), subject, copy, Truth.FALSE);
       }
+    }
+    if (subject.parameters().containsKey(FormatOptions.CERTIFICATE)) {
+      chooseTrailer(honest, subject, copy);
     }
     ToBeSigned raw =
         ToBeSigned.of(
             honest.name(), honest.purpose(), honest.algorithm(), Files.readAllBytes(copy));
     if (!raw.digest().equals(honest.digest())) {
-      send("the file's own bytes", format.name(), raw, subject, copy, Truth.FALSE);
+      send("the file's own bytes", format, raw, subject, copy, Truth.FALSE);
     }
   }
 
   private Optional<ToBeSigned> derive(
-      SignatureFormat format, Path copy, ToBeSigned honest, Map<String, String> chosen)
-      throws IOException {
+      String format, Path copy, ToBeSigned honest, Map<String, String> chosen) throws IOException {
     try {
       Terms terms = new Terms(key.publicKey(), honest.algorithm(), chosen, honest.content());
-      return Optional.of(format.derive(copy, terms).toBeSigned().withPurpose(honest.purpose()));
+      return Optional.of(
+          Formats.named(format)
+              .orElseThrow()
+              .derive(copy, terms)
+              .toBeSigned()
+              .withPurpose(honest.purpose()));
     } catch (Terms.Unusable | FormatException refused) {
       return Optional.empty();
     }

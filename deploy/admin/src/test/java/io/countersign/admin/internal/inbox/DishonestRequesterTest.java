@@ -21,11 +21,18 @@ import io.countersign.deploy.node.internal.rebuilder.RebuilderFile;
 import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.deploy.review.internal.MandateReview;
 import io.countersign.deploy.review.internal.Review;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
+import io.countersign.protocol.evidence.internal.quorum.Comparison;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
+import io.countersign.protocol.testing.TestLimits;
 import io.countersign.protocol.testing.TestMandates;
+import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -39,6 +46,7 @@ import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -85,6 +93,9 @@ class DishonestRequesterTest {
                 .filter(name -> ALL.stream().noneMatch(one -> one.format().equals(name))))
         .as("formats that take none of the sample files")
         .containsExactly("timestamp");
+    assertThat(ALL)
+        .extracting(Attempt::label)
+        .contains("raw, RSA: honest bytes", "cms, RSA: chosen trailer");
   }
 
   @Test
@@ -205,6 +216,56 @@ class DishonestRequesterTest {
                   KeySignatures.requireGrantable(
                       MADE.ring(), use.request(), Optional.of(revocation)))
           .hasMessageContaining("no grant covers");
+    }
+  }
+
+  @Test
+  void aLimitedKeyOfEitherTypeSignsNoBareHashUnderAGrant() throws IOException {
+    Map<FormatGroup, Ring> rings = new EnumMap<>(FormatGroup.class);
+    for (FormatGroup group : FormatGroup.values()) {
+      Ring ring = MADE.freshRing();
+      TestLimits.limit(new TestPeople(MADE), ring, "format=" + group.label());
+      rings.put(group, ring);
+    }
+    forAll(
+        one -> {
+          Ring ring = FormatGroup.of(one.format(), Map.of()).map(rings::get).orElseThrow();
+          boolean hash =
+              !one.enclosed()
+                  || (one.bytes().algorithm() == SignatureAlgorithm.ED25519
+                      && one.format().matches("openpgp.*|rpm|minisign"));
+          try {
+            Comparison.of(ring, one.request(TestRing.MAIN)).requireGrantable();
+            return !hash;
+          } catch (EvidenceException refused) {
+            return hash;
+          }
+        });
+  }
+
+  @Test
+  void aLargeFileThatEndsInAnOpenPgpTrailerDoesNotMatch(@TempDir Path folder) throws IOException {
+    for (String count : List.of("00000006", "70000006")) {
+      byte[] bytes = Octets.ofHex("00".repeat(1 << 20) + "04000108000004ff" + count).toByteArray();
+      Path copy = Files.write(folder.resolve("large"), bytes);
+      ToBeSigned large =
+          ToBeSigned.of(
+              "large", Purposes.DOCUMENT, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, bytes);
+      var subject =
+          new FileSubject("large", bytes.length, large.digest().hex(), "sigstore", Map.of());
+      for (ToBeSigned sent : List.of(large, large.withSubject(subject))) {
+        Attempt one =
+            new Attempt(
+                count,
+                "raw",
+                sent,
+                false,
+                copy,
+                count.startsWith("0") ? Truth.FALSE : Truth.HONEST);
+        assertThat(isRight(one, compare(one).verdict() == CopyComparison.Verdict.MATCHES))
+            .as(count)
+            .isTrue();
+      }
     }
   }
 

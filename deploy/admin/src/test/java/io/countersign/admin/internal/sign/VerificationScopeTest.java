@@ -10,13 +10,17 @@ import io.countersign.client.FileFormat;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.client.internal.formats.Formats;
 import io.countersign.client.internal.rpm.RpmPackage;
+import io.countersign.deploy.review.internal.EvidenceScope;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.testing.TestEvidence;
 import io.countersign.protocol.testing.TestRing;
@@ -31,6 +35,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -78,12 +83,36 @@ class VerificationScopeTest {
         assertThat(verify(attempt.copy(), signature, "key=main"))
             .as(attempt.label())
             .startsWith("good");
-        if (Formats.named(attempt.format()).orElseThrow().embeds()) {
+        if (Formats.named(attempt.format()).filter(SignatureFormat::embeds).isPresent()) {
           assertThat(verify(signature, Path.of(""), "key=main"))
               .as(attempt.label())
               .startsWith("good");
         }
       }
+    }
+  }
+
+  /** Asks the rule itself, because the test ring makes evidence only with RSA. */
+  @Test
+  void theBytesThatAnEd25519KeySignedAreVouchedForOnlyIfTheyAreTheFile() throws IOException {
+    byte[] point = new Ed25519PrivateKeyParameters(new byte[32]).generatePublicKey().getEncoded();
+    var key = new SigningKey("main", Ed25519Keys.of(point), List.of("document"), Instant.EPOCH);
+    for (Attempt attempt : new DishonestRequester(folder, key, 1).attempts()) {
+      if (attempt.truth() == Truth.HONEST) {
+        byte[] signed = attempt.content().orElseThrow().toByteArray();
+        assertThat(vouchesFor(attempt.request("main"), signed))
+            .as(attempt.label())
+            .isEqualTo(Arrays.equals(signed, Files.readAllBytes(attempt.copy())));
+      }
+    }
+  }
+
+  private static boolean vouchesFor(SigningRequest request, byte[] signed) {
+    try {
+      EvidenceScope.requireOwnBytes(request, TestEvidence.subject(signed));
+      return EvidenceScope.doubt(request, Optional.of(Octets.of(signed))).isEmpty();
+    } catch (EvidenceException outside) {
+      return false;
     }
   }
 
@@ -179,8 +208,11 @@ class VerificationScopeTest {
   }
 
   private Path attach(String format, Path file, Octets value) throws IOException {
-    FormatSigning signing = signing(format, file);
     Path output = Files.createTempFile(folder, format, "");
+    if (format.equals("raw")) {
+      return Files.write(output, value.toByteArray());
+    }
+    FormatSigning signing = signing(format, file);
     signing.attach(signing.prepare(), value, output);
     return output;
   }

@@ -33,6 +33,8 @@ import java.util.TreeMap;
 public record SubjectCheck(
     Verdict verdict, String detail, String format, Map<String, String> choices) {
   private static final String SHA256 = "SHA-256";
+  private static final SubjectCheck FOREIGN_TRAILER =
+      new SubjectCheck(Verdict.FALSE_CLAIM, ForeignTrailer.REASON);
 
   public enum Verdict {
     /** The signed bytes, the parameters, the size and the SHA-256 are all the file's. */
@@ -71,7 +73,8 @@ public record SubjectCheck(
     if (subject == null) {
       return withoutSubject(request, key, stated, copy);
     }
-    SubjectCheck found = of(request, key.publicKey(), content, copy);
+    SubjectCheck found =
+        withSubject(request, key.publicKey(), content, copy, /* approving= */ true);
     if (found.verdict != Verdict.CONFIRMED && found.verdict != Verdict.SAME_CONTENT) {
       return found;
     }
@@ -96,21 +99,33 @@ public record SubjectCheck(
       } catch (Terms.Unusable | FormatException e) {
         return new SubjectCheck(Verdict.UNKNOWN, String.valueOf(e.getMessage()));
       }
-      if (terms.isPresent() && rebuilds(format, terms.get(), copy, request)) {
-        return new SubjectCheck(Verdict.CONFIRMED, "it gives the signed bytes")
-            .checking(format, key, terms.get());
+      Optional<Derived> own =
+          terms.isPresent() ? rebuilt(format, terms.get(), copy, request) : Optional.empty();
+      if (own.isPresent()) {
+        return hasForeignTrailer(format, own.get(), copy)
+            ? FOREIGN_TRAILER
+            : new SubjectCheck(Verdict.CONFIRMED, "it gives the signed bytes")
+                .checking(format, key, terms.get());
       }
     }
     return new SubjectCheck(Verdict.DIFFERS, "the signed bytes were not made from it");
   }
 
-  private static boolean rebuilds(
+  private static Optional<Derived> rebuilt(
       SignatureFormat format, Terms terms, Path copy, SigningRequest request) throws IOException {
     try {
-      return isAskedFor(format.derive(copy, terms), request);
+      return Optional.of(format.derive(copy, terms)).filter(own -> isAskedFor(own, request));
     } catch (Terms.Unusable | FormatException otherFormat) {
-      return false;
+      return Optional.empty();
     }
+  }
+
+  /** Signed bytes that are too long to keep end with the file. */
+  private static boolean hasForeignTrailer(SignatureFormat format, Derived own, Path copy)
+      throws IOException {
+    Optional<Octets> bytes = own.toBeSigned().content();
+    return !format.isOpenPgp()
+        && (bytes.isPresent() ? ForeignTrailer.ends(bytes.get()) : ForeignTrailer.ends(copy));
   }
 
   private SubjectCheck checking(SignatureFormat used, KeyFacts key, Terms terms) {
@@ -132,14 +147,24 @@ public record SubjectCheck(
   public static SubjectCheck of(
       SigningRequest request, PublicKey key, Optional<Octets> content, Path copy)
       throws IOException {
+    return withSubject(request, key, content, copy, /* approving= */ false);
+  }
+
+  private static SubjectCheck withSubject(
+      SigningRequest request, PublicKey key, Optional<Octets> content, Path copy, boolean approving)
+      throws IOException {
     FileSubject subject = request.subject();
     if (subject == null) {
       return new SubjectCheck(Verdict.UNKNOWN, "the request names no file");
     }
     if (subject.format().equals(RawSubject.FORMAT)) {
       try (InputStream in = Files.newInputStream(copy)) {
-        return ofRaw(
-            request, subject, DocumentDigests.read(in, RawSubject.hashes(request.algorithm())));
+        SubjectCheck raw =
+            ofRaw(
+                request, subject, DocumentDigests.read(in, RawSubject.hashes(request.algorithm())));
+        return approving && raw.verdict == Verdict.CONFIRMED && ForeignTrailer.ends(copy)
+            ? FOREIGN_TRAILER
+            : raw;
       }
     }
     Optional<SignatureFormat> format = Formats.named(subject.format());
@@ -153,6 +178,9 @@ public record SubjectCheck(
           format
               .get()
               .derive(copy, new Terms(key, request.algorithm(), subject.parameters(), content));
+      if (approving && isAskedFor(own, request) && hasForeignTrailer(format.get(), own, copy)) {
+        return FOREIGN_TRAILER;
+      }
       return judge(
           isAskedFor(own, request),
           own.parameters().equals(subject.parameters()),

@@ -4,6 +4,7 @@ import io.countersign.client.FormatException;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.format.FormatText;
 import io.countersign.client.internal.format.Terms;
+import io.countersign.client.internal.formats.ForeignTrailer;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.formats.SubjectCheck;
 import io.countersign.client.internal.openpgp.KeyCertification;
@@ -160,7 +161,9 @@ public record CopyComparison(
       SigningRequest request, KeyFacts key, Optional<Octets> content, Path copy)
       throws IOException {
     if (isDocument(request, copy)) {
-      return inFormat(RAW, Map.of());
+      return ForeignTrailer.ends(copy)
+          ? differs(ANOTHER, ForeignTrailer.REASON)
+          : inFormat(RAW, Map.of());
     }
     if (request.size() == SigningRequest.SIZE_UNKNOWN) {
       return unknown(
@@ -169,7 +172,9 @@ public record CopyComparison(
     }
     RequestKind kind = RequestKind.of(request);
     if (content.isPresent() && kind == RequestKind.X509) {
-      return withCertificate(content.get(), copy);
+      return ForeignTrailer.ends(content.get())
+          ? differs(ANOTHER, ForeignTrailer.REASON)
+          : withCertificate(content.get(), copy);
     }
     if (content.isPresent() && kind == RequestKind.SSH) {
       return withSshCertificate(content.get(), copy);

@@ -2,6 +2,7 @@ package io.countersign.deploy.review.internal;
 
 import io.countersign.client.ca.CertificateRequest;
 import io.countersign.client.ca.internal.PkiFile;
+import io.countersign.client.internal.formats.ForeignTrailer;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -31,7 +32,8 @@ public record CsrComparison(List<String> differences) {
       Pattern.compile("(30([0-7].|81..|82....)){2}02010030");
 
   /**
-   * Returns empty unless the copy is one validly signed CSR for the certificate's key.
+   * Returns empty unless the copy is one validly signed CSR for the certificate's key, and the
+   * certificate has no {@link ForeignTrailer}.
    *
    * @param content a TBSCertificate
    */
@@ -39,7 +41,7 @@ public record CsrComparison(List<String> differences) {
     try {
       List<byte[]> found =
           PkiFile.REQUEST.parse(Path.of("copy"), TextFile.toUtf8(copy.toByteArray()));
-      if (found.size() != 1) {
+      if (found.size() != 1 || ForeignTrailer.ends(content)) {
         return Optional.empty();
       }
       List<String> names = CertificateRequest.parse(found.get(0)).names();

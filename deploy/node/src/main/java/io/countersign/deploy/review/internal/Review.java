@@ -2,6 +2,7 @@ package io.countersign.deploy.review.internal;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import io.countersign.client.internal.formats.ApkSigning;
+import io.countersign.client.internal.formats.ForeignTrailer;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.coordinator.internal.ca.CrlContext;
@@ -118,6 +119,9 @@ public record Review(
     Optional<String> apk = ApkSigning.describe(Octets.of(bytes));
     apk.ifPresent(page::note);
     ContentKind kind = ContentKind.of(bytes);
+    if (kind != ContentKind.DOCUMENT && ForeignTrailer.ends(Octets.of(bytes))) {
+      page.warn(ForeignTrailer.REASON);
+    }
     return switch (kind) {
       case X509, CRL, CSR, OCSP, CMS, TIMESTAMP -> Asn1Review.of(kind, bytes, page);
       case SSH -> SshReview.of(SshCertificate.parse(bytes), page);

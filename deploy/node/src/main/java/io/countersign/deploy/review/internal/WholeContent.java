@@ -1,6 +1,8 @@
 package io.countersign.deploy.review.internal;
 
 import io.countersign.client.internal.format.FormatText;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.formats.ForeignTrailer;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.client.internal.openpgp.OpenPgpFormat;
@@ -39,6 +41,12 @@ public final class WholeContent {
     }
     RequestKind kind = RequestKind.of(request);
     byte[] bytes = content.toByteArray();
+    if (ForeignTrailer.ends(content)
+        && !isKeySignature(ring, request, content, review)
+        && !(review.kind().equals("signing-input")
+            && SigningInputs.showingFile(bytes).filter(SignatureFormat::isOpenPgp).isPresent())) {
+      return false;
+    }
     return switch (review.kind()) {
       case "text" ->
           !mayBeHash(request, bytes)

@@ -3,16 +3,20 @@ package io.countersign.deploy.review.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.client.ca.internal.PkiFile;
+import io.countersign.protocol.testing.TestLimits;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.math.BigInteger;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.time.Instant;
 import java.util.Date;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
@@ -42,6 +46,13 @@ class CsrComparisonTest {
         .anyMatch(line -> line.contains("another subject"));
     assertThat(CsrComparison.of(certificate, csr(generator.generateKeyPair(), WWW))).isEmpty();
     assertThat(CsrComparison.of(certificate, Octets.EMPTY)).isEmpty();
+
+    var tbs = new TestLimits.Tbs(Instant.EPOCH);
+    tbs.key = SubjectPublicKeyInfo.getInstance(key.getPublic().getEncoded());
+    assertThat(CsrComparison.of(Octets.of(tbs.encoded()), csr(key, WWW))).isPresent();
+    byte[] openPgpTrailer = Octets.ofHex("04000108000004ff00000006").toByteArray();
+    tbs.with(new ASN1ObjectIdentifier("2.999.1"), new DEROctetString(openPgpTrailer));
+    assertThat(CsrComparison.of(Octets.of(tbs.encoded()), csr(key, WWW))).isEmpty();
   }
 
   private static Octets csr(KeyPair key, X500Name subject) throws Exception {

@@ -8,12 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.testing.TestLimits;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.time.Instant;
 import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.DERSet;
 import org.bouncycastle.asn1.DERUTF8String;
 import org.bouncycastle.asn1.pkcs.Attribute;
@@ -69,6 +72,19 @@ class WholeContentTest {
                 .formatted("ab".repeat(256), 1, "cd".repeat(20)));
 
     assertThat(isShown("document", SignatureAlgorithm.ED25519, packets)).isFalse();
+  }
+
+  @Test
+  void aCertificateOrCsrThatEndsInAnOpenPgpTrailerIsNotShown() throws IOException {
+    var type = new ASN1ObjectIdentifier("2.999.1");
+    for (String mark : new String[] {"fe", "ff"}) {
+      var value = new DEROctetString(hex("04000108000004" + mark + "00000006"));
+      byte[] certificate = new TestLimits.Tbs(Instant.EPOCH).with(type, value).encoded();
+      assertThat(isShown("x509", RS256, certificate)).as(mark).isEqualTo(mark.equals("fe"));
+      assertThat(isShown("csr", RS256, csr(new Attribute(type, new DERSet(value)))))
+          .as(mark)
+          .isEqualTo(mark.equals("fe"));
+    }
   }
 
   private static byte[] csr(ASN1Encodable... attributes) throws IOException {

@@ -6,6 +6,7 @@ import io.countersign.agent.internal.Builds.State;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.client.internal.formats.ForeignTrailer;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.formats.SubjectCheck;
 import io.countersign.client.internal.minisign.MinisignFormat;
@@ -138,7 +139,7 @@ public final class BuildFolder {
     long size = Files.size(file);
     if (subject == null) {
       if (request.matches(size, DocumentDigests.hash(request.algorithm().hashAlgorithm(), file))) {
-        return MATCH;
+        return ForeignTrailer.ends(file) ? unknown(file, ForeignTrailer.REASON) : MATCH;
       }
       return NamedFile.of(request).filter(named -> named.size() >= 0).isPresent()
           ? differs(file, "it does not have the request's digest")
