@@ -14,13 +14,22 @@ import io.countersign.admin.internal.sign.ListVerification;
 import io.countersign.admin.internal.sign.ListedFiles;
 import io.countersign.admin.internal.sign.SeveralFiles;
 import io.countersign.admin.internal.sign.SigningList;
+import io.countersign.client.ClientException;
 import io.countersign.client.SigningOptions;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.ReleaseRequests;
+import io.countersign.client.internal.Reply;
 import io.countersign.protocol.internal.record.TrustAnchor;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -173,6 +182,64 @@ class ListSigningTest {
     String id = sign(first).release();
     sign(second);
     assertThat(verify(second).batches().get(0).request().name()).endsWith(" after " + id);
+  }
+
+  @Test
+  void aResultOfAnEarlierReleaseIsNotPassedOffAsThisOnes() throws Exception {
+    String rule = "{ files = a.txt, key = main, as = openpgp, hash = sha512 }";
+    sign(list(rule));
+    String earlier = Files.readString(folder.resolve("signed/a.txt.asc"));
+    ListedFiles next = list(rule.replace("sha512", "sha256"));
+    hidesEvidence = true;
+    sign(next, /* force= */ true);
+    hidesEvidence = false;
+    write("signed/a.txt.asc", earlier);
+    assertThat(sign(next).files()).hasOnlyElementsOfType(SeveralFiles.Failed.class);
+    sign(next, /* force= */ true);
+    assertThat(verify(next).failure()).isEmpty();
+  }
+
+  private ReleaseRequests twoBatches(String secondPurpose) throws Exception {
+    ToBeSigned bytes =
+        ToBeSigned.of("a", "document", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, new byte[] {1});
+    List<ReleaseRequests.Part> parts =
+        Stream.of(bytes, bytes.withPurpose(secondPurpose))
+            .map(
+                one ->
+                    new ReleaseRequests.Part("main", Map::of, time -> List.of(new Prepared(one))))
+            .toList();
+    return ReleaseRequests.open(
+        ring.access,
+        new ReleaseRequests.Plan(
+            parts, "", SigningOptions.DEFAULT, folder.resolve("kept"), "batch"));
+  }
+
+  private static List<Reply> approval(ReleaseRequests release) throws Exception {
+    return release.approval(ServedRing.TIMEOUT, key -> state -> {});
+  }
+
+  private static void assertFirstIsCancelled(ReleaseRequests release) throws InterruptedException {
+    String id = release.batches().get(0).request().id().hex();
+    assertThat(ring.access.submitter().await(id, Duration.ZERO).status().state())
+        .isEqualTo("refused");
+  }
+
+  @Test
+  void theEndOfOneBatchCancelsTheOthers() throws Exception {
+    List<Reply> approved = approval(twoBatches("document"));
+    assertThat(approved).hasSize(2).allMatch(Reply::isDone);
+    assertThat(ring.access.submitter().cancel(approved.get(1).id()).status().hasEnded()).isTrue();
+    ReleaseRequests resumed = twoBatches("document");
+    assertThat(approval(resumed).get(1).isDone()).isFalse();
+    assertFirstIsCancelled(resumed);
+  }
+
+  @Test
+  void aRejectedBatchLeavesNothingOpen() throws Exception {
+    ReleaseRequests release = twoBatches("x509");
+    assertThatThrownBy(() -> approval(release)).isInstanceOf(ClientException.class);
+    assertFirstIsCancelled(release);
+    assertThat(folder.resolve("kept")).doesNotExist();
   }
 
   @ParameterizedTest

@@ -159,10 +159,7 @@ public final class ListSigning {
         || !receipt.equals(receipt(id, after))) {
       return Optional.empty();
     }
-    ListVerification.Result found =
-        new ListVerification(
-                files, TrustAnchor.of(session.ring().genesis()), new Demands(List.of()))
-            .run();
+    ListVerification.Result found = verification().run();
     List<BatchState> batches =
         found.batches().stream()
             .map(one -> new BatchState(one.request().key(), one.id().hex(), "completed"))
@@ -170,6 +167,11 @@ public final class ListSigning {
     return found.failure().isEmpty() && found.release().equals(id)
         ? Optional.of(new Result(id, batches, List.of()))
         : Optional.empty();
+  }
+
+  private ListVerification verification() {
+    return new ListVerification(
+        files, TrustAnchor.of(session.ring().genesis()), new Demands(List.of()));
   }
 
   private ReleaseRequests.Part part(
@@ -261,7 +263,13 @@ public final class ListSigning {
       throws InterruptedException {
     FileJob job = jobs.of(item);
     try {
+      boolean kept = !force && Files.exists(item.result());
       job.attach(prepared, signed);
+      // A job keeps any good signature of its input, which may be that of another release.
+      if (kept && verification().check(item).failure().isPresent()) {
+        throw new AdminException(
+            Reason.LOCAL, item.result() + " is from another request: replace it with --force");
+      }
       note(item, signed);
       written++;
       String name = SafeText.line(item.result().toString());

@@ -63,7 +63,7 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
     }
   }
 
-  private Verification.Result check(ListedFiles.Item item) throws IOException {
+  Verification.Result check(ListedFiles.Item item) throws IOException {
     try {
       for (Path needed : List.of(item.result(), item.evidence())) {
         require(
