@@ -8,13 +8,14 @@
 # `console.sh demo` runs web/demo.spec.js: `countersign demo --console`, which makes its own ring. KEY_TYPE=ed25519 gives it such a key.
 # `console.sh hostile` runs web/hostile.spec.js: the pages face a mock coordinator that lies. It needs no ring.
 # `console.sh operators` runs web/operators.spec.js: the pages of a crypto service. It needs no ring.
+# `console.sh releasing` runs web/releasing.spec.js: a release as one row, one sheet and one decision. It needs no ring.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
 # shellcheck source=deploy/acceptance/library/jit.sh
 . "$root/deploy/acceptance/library/jit.sh"
 export COUNTERSIGN_CLIENT_OPTS=${late_jit[*]}
 web=$root/deploy/acceptance/web
-spec=${1:?name auditing, certificates, deciding, demo, hostile or operators}.spec.js
+spec=${1:?name auditing, certificates, deciding, demo, hostile, operators or releasing}.spec.js
 [[ -d $web/node_modules/playwright-core ]] || npm ci --prefix "$web" --ignore-scripts --no-audit --no-fund
 cd "$work"
 

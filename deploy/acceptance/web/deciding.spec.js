@@ -2,10 +2,9 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import { cases, contentOf } from './copy-vectors.js';
-import { ada, canApprove, choose, node, open, page, ring, sees, visit } from './mock-page.js';
+import { ada, canApprove, choose, look, node, open, page, ring, sees, visit } from './mock-page.js';
 import { altered, described, sha256 } from './mock-ring.js';
 import { axe, decide, openRequest, press, signOut } from './people.js';
 import { stored } from './secrets.js';
@@ -32,16 +31,6 @@ function grantInUse() {
   Object.assign(asked.view, { state: 'approved', missing: '' });
   Object.assign(asked.view.people, { have: 2, approved: ['ada', 'ben'], text: 'people 2 of 2; used 3 of 10' });
   return asked;
-}
-
-/** Requires that the page fits a phone and a desktop. */
-async function look(name) {
-  for (const width of [375, 1280]) {
-    await page.setViewportSize({ width, height: 800 });
-    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} scrolls sideways`);
-    const { SCREENSHOTS } = process.env;
-    if (SCREENSHOTS) await page.screenshot({ path: join(SCREENSHOTS, `${name}-${width}.png`), fullPage: !/dialog$|screen$/.test(name) });
-  }
 }
 
 test('a link survives the sign-in, and the sheet leads with headline and note', async () => {
@@ -348,6 +337,18 @@ test('an enclosed entry that is only hashes comes first, and never passes among 
   await press(page, 'Show all');
   await sees('read them below: SHA256SUMS');
   assert.ok(await canApprove());
+});
+
+test('an entry that matches as raw bytes still shows its warnings', async () => {
+  // The last entry is beyond those that are unfolded before a comparison.
+  const files = Array.from({ length: 21 }, (_, at) => [`part-${at}.bin`, Buffer.of(0x99, 0, at)]);
+  const entries = files.map(([name, bytes], at) => ({ ...described(name, bytes), content: at === 20 ? bytes.toString('base64') : '' }));
+  const review = { kind: 'batch', entries: { 20: { kind: 'binary', warnings: ['this revokes the OpenPGP key'] } } };
+  await open(ring.ask('batch', JSON.stringify({ v: 1, entries }), { purpose: 'batch' }, review));
+  assert.equal(await page.locator('.entries details[open]').count(), 0);
+  await choose(...files);
+  await sees('Your copies match 21 of 21');
+  await sees('This revokes the OpenPGP key');
 });
 
 test('a key that demands comparison gets no approval without it', async () => {

@@ -1,5 +1,6 @@
 // The fixture of the specs that need no ring: ada is signed in at a mock node, and each test starts without requests.
 import assert from 'node:assert/strict';
+import { join } from 'node:path';
 import { after, afterEach, before, beforeEach } from 'node:test';
 import { serve } from './mock-node.js';
 import { MockRing } from './mock-ring.js';
@@ -47,6 +48,16 @@ export async function visit(path) {
     dispatchEvent(new HashChangeEvent('hashchange'));
   }, `#/${path}`);
   await page.locator('.loading').waitFor({ state: 'detached' });
+}
+
+/** Requires that the page fits a phone and a desktop. */
+export async function look(name) {
+  for (const width of [375, 1280]) {
+    await page.setViewportSize({ width, height: 800 });
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth), `${name} scrolls sideways`);
+    const { SCREENSHOTS } = process.env;
+    if (SCREENSHOTS) await page.screenshot({ path: join(SCREENSHOTS, `${name}-${width}.png`), fullPage: !/dialog$|screen$/.test(name) });
+  }
 }
 
 export const open = ({ id }) => visit(`request/${id}`);

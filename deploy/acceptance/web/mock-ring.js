@@ -86,6 +86,7 @@ export class MockRing {
     const agents = Object.entries({ ada: Buffer.from(card.userKey).toString('hex'), ben: spki(ring.admin) }).flatMap(([name, userKey]) =>
       DEVICES.map((device) => ({ name, device, node: '', userKey, notAfter: now() + 9e6, revoked: false, keys: ['swa', 'release'] })));
     ring.bundle = bundle;
+    ring.adaSerial = sha256(card.userKey).slice(0, 32);
     ring.records = [jws(ring.admin, 'ring', first)];
     ring.addPeople(first, agents);
     return ring;
@@ -131,6 +132,34 @@ export class MockRing {
   upgrade(v) {
     const last = payloadOf(this.records.at(-1));
     this.records.push(jws(this.admin, 'ring', { ...last, v, sequence: last.sequence + 1, previous: idOf(last) }));
+  }
+
+  /** Adds a record of version 6 with the keys code, and firmware, which only ben approves. */
+  addKeys() {
+    const last = payloadOf(this.records.at(-1));
+    const delta = JSON.parse(last.changes);
+    const [, model] = payloadOf(this.records[0]).keys;
+    const keyOf = (name) => ({ ...model, record: jws(this.admin, 'key', { ...payloadOf(model.record), name }) });
+    delta.record.keys = { size: 4, set: ['code', 'firmware'].map((name, at) => ({ at: 2 + at, entry: keyOf(name) })) };
+    for (const { entry } of [...delta.record.agents.set, ...delta.policy.requesters.set]) entry.keys.push('code', ...(entry.name === 'ada' ? [] : ['firmware']));
+    const changes = JSON.stringify(delta);
+    this.records.push(jws(this.admin, 'ring', { ...last, v: 6, sequence: last.sequence + 1, previous: idOf(last), length: changes.length, changes }));
+  }
+
+  /** Has ben give ada a plain delegation. */
+  delegate(keys) {
+    const terms = {
+      v: 1, ring: this.pin, principal: 'ben', card: serialOf(this.admin), kind: 'plain', delegates: [{ name: 'ada', serial: this.adaSerial }],
+      need: 1, notBefore: now(), until: now() + 3600, keys, count: 0, nonce: '0'.repeat(32),
+    };
+    this.delegations = [{ ...terms, delegates: ['ada'], state: 'active', certificate: jws(this.admin, 'delegation', terms) }];
+  }
+
+  /** Answers /v1/inbox/ID/release. */
+  #release({ view }) {
+    const [own, previous] = view.name.match(/[0-9a-f]{32}/g);
+    const claiming = (id) => [...this.requests.values()].filter((one) => one.view.name.startsWith(`release ${id}`)).map(({ request }) => request);
+    return { parts: claiming(own), previous: claiming(previous) };
   }
 
   /** Answers under /v1/inbox/own. */
@@ -218,8 +247,11 @@ export class MockRing {
     if (searchParams.has('wait') && (id || searchParams.get('since') === String(this.#version))) {
       await Promise.race([once(this.#changes, 'change'), sleep(2000, null, { ref: false })]);
     }
-    if (!id) return { requests: this.views, tag: String(this.#version) };
+    const visible = ({ key }) => key !== 'firmware';
+    if (!id) return { requests: this.views.filter(visible), tag: String(this.#version) };
     const asked = this.requests.get(id);
+    if (part === 'release') return asked && this.#release(asked);
+    if (asked && !visible(asked.view)) return undefined;
     if (part === 'content') return asked?.content;
     if (evidence) this.#take(asked.view.people, evidence.split(' ').map(payloadOf));
     if (part === 'approval') for (const text of evidence.split(' ')) (asked.chains[payloadOf(text).device] ??= []).push(text);

@@ -136,7 +136,13 @@ export async function decide({ page }, reason, principal = 'You') {
   await press(page, reason ? 'Refuse' : 'Approve');
   if (reason) await page.getByLabel('Reason').fill(reason);
   await press(page, reason ? 'Sign the refusal' : 'Sign the approval');
-  await reach(page, page.getByText(`${principal} ${reason ? 'refused' : 'approved'} this request`));
+  await reach(page, page.getByText(new RegExp(`${principal} ${reason ? 'refused' : 'approved'} this (request|release)`)));
+}
+
+/** Has the open sheet compare a folder. */
+export async function chooseFolder(page, folder) {
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), press(page, 'Choose a folder')]);
+  await chooser.setFiles(folder);
 }
 
 export async function signOut({ page }) {

@@ -190,7 +190,7 @@ export async function compareCopy(file, wanted, watch = {}) {
  */
 export function isNamedAfter({ name, subject }, file) {
   /** @param {string} text */
-  const printable = (text) => Array.from(text, (one) => (hasControls(one) ? '?' : one)).join('');
+  const printable = (text) => (hasControls(text) ? Array.from(text, (one) => (hasControls(one) ? '?' : one)).join('') : text);
   if (subject) return subject.name === printable(file);
   const parsed = parseName(name);
   return name === printable(file) || (parsed.format !== '' && parsed.name === printable(file.slice(0, LONGEST_NAME).replace(/\p{Cs}$/u, '')));

@@ -1,16 +1,19 @@
 // A person's inbox. Everything that a decision rests on is verified here before the card signs.
 import { requireReason, signApproval, signDissent, steps, verifiedComments } from './approval.js';
-import { isHex } from './bytes.js';
+import { hex, isHex, sha256 } from './bytes.js';
 import { pause } from './calls.js';
-import { CallFailed, CheckFailed, NotAllowed, allow, check } from './errors.js';
-import { shaped } from './json.js';
-import { normalizeRemark, requireDescribed, requireRemark, verifyContent, verifyEnded, verifyRequest } from './request.js';
+import { CallFailed, CheckFailed, NotAllowed, allow, check, ifWellFormed } from './errors.js';
+import { readJson, shaped } from './json.js';
+import { parseJws } from './jws.js';
+import { claimOf, wholeRelease } from './release.js';
+import { LONGEST_REQUEST, normalizeRemark, requireDescribed, requireRemark, verifyContent, verifyEnded, verifyRequest } from './request.js';
 import { entitlements, requireMayAct, requireSignable } from './rights.js';
 import { unlockAnswers } from './unlock.js';
 
 /** @import {Via} from './approval.js' */
 /** @import {Bytes} from './bytes.js' */
 /** @import {Calls} from './calls.js' */
+/** @import {Release} from './release.js' */
 /** @import {BatchEntry, Grant, RequestView, Signed} from './request.js' */
 /** @import {Seen} from './seen.js' */
 
@@ -30,6 +33,7 @@ import { unlockAnswers } from './unlock.js';
  */
 
 /** @typedef {Fetched & Standing} Opened */
+/** @typedef {Release & {previous?: Release}} Rounds `previous` is the release that `after` names, if it could be verified */
 /** @typedef {{words: string[], notes: string[], missing?: number, others?: string[]}} Decision */
 /** @typedef {Omit<Decision, 'words'> & {view: RequestView}} Outcome */
 
@@ -65,6 +69,16 @@ async function repeat(step, millis, onError, signal) {
       failures++;
     }
   }
+}
+
+/** @param {string} text a signed request */
+const idOf = async (text) => hex(await sha256(parseJws(text, 'request', LONGEST_REQUEST).payload));
+
+/** Checks a later description of a request. @param {Asked} asked @param {RequestView} view */
+function requireLater(asked, view) {
+  requireDescribed(asked, view);
+  // An ended request may have been verified under an earlier record.
+  check(ENDED.includes(view.state) || !ENDED.includes(asked.view.state), 'request:shown', 'the coordinator calls an ended request open');
 }
 
 export class Inbox {
@@ -116,14 +130,55 @@ export class Inbox {
       const before = last;
       last = '';
       const { view } = await this.calls.json(this.#target(`/${asked.id}`, 'wait=2'), '', signal);
-      requireDescribed(asked, view);
-      // An ended request may have been verified under an earlier record.
-      check(ENDED.includes(view.state) || !ENDED.includes(asked.view.state), 'request:shown', 'the coordinator calls an ended request open');
+      requireLater(asked, view);
       last = JSON.stringify(view);
       if (last !== before) onView(view);
       return OPEN.includes(view.state);
     };
     return repeat(step, 500, onError, signal);
+  }
+
+  /**
+   * Reports the states of several requests. It waits for the list, since a browser keeps only a few calls open.
+   * @param {Asked[]} all @param {(view: RequestView) => void} onView @param {(error: Error) => void} onError
+   * @param {AbortSignal} signal
+   */
+  watchAll(all, onView, onError, signal) {
+    return this.watch((views) => {
+      for (const asked of all) {
+        const view = views.find(({ id }) => id === asked.id);
+        if (!view) continue;
+        requireLater(asked, view);
+        onView(view);
+      }
+    }, onError, signal);
+  }
+
+  /**
+   * Verifies the release that a request claims to be part of. Returns null if it claims none, or the coordinator knows of no releases.
+   * @param {Asked} asked @returns {Promise<Rounds | null>}
+   * @throws {CheckFailed} as `wholeRelease`
+   */
+  async release(asked) {
+    const body = claimOf(asked.request) && await this.calls.find(this.#target(`/${asked.id}/release`));
+    if (!body) return null;
+    const answer = readJson('api', body);
+    const release = await wholeRelease(asked, await this.#genuine(answer.parts, ENDED.includes(asked.view.state) ? verifyEnded : verifyRequest));
+    const earlier = await this.#genuine(answer.previous, verifyEnded);
+    for (const one of earlier.filter(({ request }) => claimOf(request)?.id === release.after)) {
+      const previous = await ifWellFormed(() => wholeRelease(one, earlier));
+      if (previous) return { ...release, previous };
+    }
+    return release;
+  }
+
+  /** Returns a listed request that the coordinator calls another part of the same release, if any. @param {string} id */
+  async otherPart(id) {
+    const body = await this.calls.find(this.#target(`/${id}/release`));
+    if (!body) return undefined;
+    const ids = await Promise.all(shaped('api', readJson('api', body).parts, [String]).map(idOf));
+    // The oldest is taken, so that a later claim cannot displace it.
+    return (await this.list()).findLast((view) => view.id !== id && ids.includes(view.id));
   }
 
   /** Verifies a request and the coordinator's description of it. @param {string} id @returns {Promise<Asked>} */
@@ -199,6 +254,15 @@ export class Inbox {
   /** @param {Fetched} opened */
   withdraw(opened, reason = '') {
     return this.#dissent(opened, 'withdraw', reason.trim());
+  }
+
+  /** Returns those of the signed requests that verify. @param {string[]} texts @param {typeof verifyRequest} verify */
+  async #genuine(texts, verify) {
+    const found = [];
+    for (const text of shaped('api', texts, [String])) {
+      found.push(await ifWellFormed(async () => verify(this.ring, await idOf(text), text)));
+    }
+    return found.filter((one) => one !== undefined);
   }
 
   /** @param {string} id */

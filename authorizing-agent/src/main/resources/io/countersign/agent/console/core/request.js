@@ -37,6 +37,7 @@ const ENTRY = { ...DOCUMENT, content: String };
 const BATCH = { v: Number, entries: [Object] };
 const GRANT = { ...VALIDITY, purposes: [String], count: Number };
 const USABLE = ['document', 'x509', 'crl', 'ocsp', 'csr', 'cms', 'jws', 'timestamp', 'licence', 'ssh'];
+export const LONGEST_REQUEST = 12_288;
 export const LAST_SECOND = 253_402_300_799;
 
 /** Returns true if the text has a character that could hide or reorder others. @param {string} text */
@@ -109,7 +110,7 @@ function proposingCard(ring, name) {
  * @param {Ring} ring @param {string} id @param {string} text @returns {Promise<Signed>}
  */
 export async function verifyRequest(ring, id, text) {
-  const jws = parseJws(text, 'request', 12_288);
+  const jws = parseJws(text, 'request', LONGEST_REQUEST);
   check(jws.kid === 'oidc' || text.length <= 8192, 'jws', 'not a text of at most 8192 characters');
   const request = readRequest(jws.payload);
   const { key, purpose, mode, form, notBefore, notAfter } = request;
@@ -141,7 +142,7 @@ export async function verifyRequest(ring, id, text) {
  * @param {Ring} ring @param {string} id @param {string} text @returns {Promise<Signed & {record: number}>}
  */
 export async function verifyEnded(ring, id, text) {
-  const { notAfter } = readJson('request', parseJws(text, 'request', 12_288).payload);
+  const { notAfter } = readJson('request', parseJws(text, 'request', LONGEST_REQUEST).payload);
   const ofItsTime = ring.history.filter((record) => record.issued <= notAfter).map((record) => record.sequence).reverse();
   let failure;
   for (const sequence of new Set([...ofItsTime, ring.sequence])) {

@@ -1,4 +1,4 @@
-// Lists the entries of a batch, and compares them with the approver's files. No entry is ever left out of the list.
+// Lists the entries of a batch or release, and compares them with the approver's files. No entry is ever left out of the list.
 import { compareCopy, isNamedAfter } from '../core/copy.js';
 import { bytesOf } from '../core/fields.js';
 import { FORMATS } from '../core/formats.js';
@@ -98,24 +98,24 @@ function resultOf(id, rows) {
 
 /**
  * @param {string} id
- * @param {Wanted[]} entries
- * @param {(slot: number, full: boolean) => Promise<Review>} describe
+ * @param {{title?: string, entries: Wanted[], describe: (slot: number, full: boolean) => Promise<Review>}[]} batches
  * @param {(result: Result | null) => void} onShown called when a further entry is shown in full, with the result of a finished comparison
  */
-export function batchList(id, entries, describe, onShown) {
+export function batchList(id, batches, onShown) {
   /** Each description sends the whole batch, so they go one at a time. @type {Promise<Review> | undefined} */
   let queue;
   let compared = false;
-  /** @type {Row[]} */
-  const rows = entries.map((entry, slot) => rowOf(entry, slot,
+  /** @type {Row[][]} */
+  const groups = batches.map(({ entries, describe }) => entries.map((entry, slot) => rowOf(entry, slot,
     (full) => (queue = Promise.allSettled([queue]).then(() => describe(slot, full))),
-    () => onShown(compared ? resultOf(id, rows) : null)));
-  const list = h('ol', { class: 'entries' });
+    () => onShown(compared ? resultOf(id, rows) : null))));
+  const rows = groups.flat();
+  const lists = groups.map(() => h('ol', { class: 'entries' }));
 
   function arrange() {
     const unmatched = rows.filter((row) => !matches(row));
     for (const row of rows) fill(row.mark, markOf(row));
-    fill(list, [...unmatched, ...rows.filter(matches)].map((row) => row.element));
+    groups.forEach((group, at) => fill(lists[at], [...group.filter((row) => !matches(row)), ...group.filter(matches)].map((row) => row.element)));
     for (const row of [...unmatched.slice(0, UNFOLDED), ...rows.filter(isLiteral)]) row.unfold();
   }
 
@@ -142,9 +142,13 @@ export function batchList(id, entries, describe, onShown) {
   }
 
   arrange();
-  const stated = entries.some(statedFile) && h('p', { class: 'muted small' }, 'Each file is as the requester states it, until your copy matches.');
+  const stated = rows.some(({ entry }) => statedFile(entry)) && h('p', { class: 'muted small' }, 'Each file is as the requester states it, until your copy matches.');
   return {
-    element: h('div', { class: 'stack' }, stated, list), compare, forget,
-    seen: () => weakest(rows.map((row) => seenOf(row.entry, matches(row), row.shown))),
+    element: h('div', { class: 'stack' }, stated, batches.map(({ title, entries }, at) =>
+      [title && h('h3', { class: 'part' }, title), entries.length ? lists[at] : h('p', { class: 'muted' }, 'The coordinator no longer has the list.')])),
+    compare,
+    forget,
+    /** Returns the statement for one of the batches. @param {number} at */
+    seen: (at) => weakest(groups[at].map((row) => seenOf(row.entry, matches(row), row.shown))),
   };
 }

@@ -4,7 +4,7 @@ import { jobLinks, noteLinks } from '../core/links.js';
 import { externalLink, h, safeText, withoutCodes } from '../ui/dom.js';
 import { card, facts, notice } from '../ui/parts.js';
 import { folded, sentence } from './document.js';
-import { isOver, refusalsOf } from './progress.js';
+import { isOver, othersRefusals } from './progress.js';
 
 /** @import {Comment} from '../core/approval.js' */
 /** @import {RequestView, Signed} from '../core/request.js' */
@@ -48,10 +48,10 @@ export function linksCard(signed) {
 /** @param {Comment[]} comments */
 export const commentsCard = (comments) => comments.length > 0 && card('Approvers’ comments', comments.map(says));
 
-/** Shows the refusals of everyone but `approver`. @param {RequestView} view @param {string} approver */
-export function refusalNotice(view, approver) {
-  const refusals = refusalsOf(view).filter(({ agent }) => agent !== approver);
+/** Shows the refusals of everyone but `approver`. @param {RequestView[]} views @param {string} approver */
+export function refusalNotice(views, approver) {
+  const refusals = othersRefusals(views, approver);
   const names = [...new Set(refusals.map(({ agent }) => agent))].join(', ');
-  return refusals.length > 0 && notice('warn', [safeText(names), ' refused', !isOver(view) && ', but the request is still open'],
+  return refusals.length > 0 && notice('warn', [safeText(names), ' refused', !views.some(isOver) && ', but the request is still open'],
     refusals.map(({ agent, reason }) => says({ author: agent, text: withoutCodes(reason) })));
 }

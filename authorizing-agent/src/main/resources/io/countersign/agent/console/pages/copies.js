@@ -4,6 +4,7 @@ import { compareCopy, needsCopy } from '../core/copy.js';
 import { trustedComment } from '../core/derive.js';
 import { FORMATS } from '../core/formats.js';
 import { fill, h, safeText } from '../ui/dom.js';
+import { droppedFiles, folderButton } from '../ui/folder.js';
 import { keepingFocus } from '../ui/list.js';
 import { button, card, copyable, errorNotice, facts, field, notice } from '../ui/parts.js';
 import { decoded, sentence, warningList } from './document.js';
@@ -36,7 +37,7 @@ export function copiesCard({ compare, forget, several, csr, spoken, onMatch, sig
   /** @type {HTMLInputElement} */
   const input = h('input', { type: 'file', class: 'sr-only', multiple: several, onchange: () => take([...(input.files ?? [])]) });
   const zone = h('label', { class: 'drop' }, input,
-    h('span', {}, h('strong', {}, several ? 'Choose your copies' : 'Choose your copy'), several ? ' or drop them here' : ' or drop it here'),
+    h('span', {}, h('strong', {}, several ? 'Choose your copies' : 'Choose your copy'), several ? ' or drop their folder here' : ' or drop it here'),
     h('span', { class: 'muted small' }, csr ? 'A certificate request (CSR) is sent to this server. Other files stay on this device.' : 'Files stay on this device.'));
   let turn = new AbortController();
 
@@ -70,12 +71,14 @@ export function copiesCard({ compare, forget, several, csr, spoken, onMatch, sig
       if (!event.dataTransfer?.types.includes('Files')) return;
       event.preventDefault();
       zone.classList.toggle('over', type === 'dragover');
-      if (type === 'drop') take([...event.dataTransfer.files]);
+      if (type !== 'drop') return;
+      if (several) droppedFiles(event.dataTransfer).then(take, (error) => show({ match: 'incomplete', message: errorNotice(error) }));
+      else take([...event.dataTransfer.files]);
     }, { signal });
   }
   /** @type {HTMLInputElement} */
   const typed = h('input', { class: 'mono', autocomplete: 'off', spellcheck: 'false', oninput: () => spoken && show(compareDigest(typed.value, spoken.digest)) });
-  const element = card(several ? 'Compare with your copies' : 'Compare with your copy', zone,
+  const element = card(several ? 'Compare with your copies' : 'Compare with your copy', zone, several && h('div', {}, folderButton(take)),
     spoken && field('Or enter the digest', typed, 'Get it from the requester in person or by phone. Do not copy it from this page.'), result);
   return { element, show };
 }

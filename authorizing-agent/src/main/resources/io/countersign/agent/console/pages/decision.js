@@ -1,19 +1,23 @@
-// The part of the sheet that approves, refuses and withdraws.
+// The part of the sheet that approves, refuses and withdraws. One decision covers all of a release's batches on the sheet.
 import { allow } from '../core/errors.js';
+import { keysOf } from '../core/release.js';
 import { LONGEST_REMARK } from '../core/request.js';
-import { statesSeen } from '../core/seen.js';
+import { statesSeen, weakest } from '../core/seen.js';
 import { announce, fill, h, safeText, withoutCodes } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { button, card, dialog, facts, field, notice } from '../ui/parts.js';
 import { jobFacts, noteOf, refusalNotice } from './context.js';
 import { sentence } from './document.js';
 import { approvalEffect, refusalEffect } from './effects.js';
-import { approvedFor, decisionOf, isOver } from './progress.js';
+import { approvedFor, decisionOf, distinct, isOver } from './progress.js';
 import { seenNotice } from './seen.js';
 
-/** @import {Inbox, Opened} from '../core/inbox.js' */
+/** @import {Inbox, Opened, Outcome} from '../core/inbox.js' */
 /** @import {RequestView} from '../core/request.js' */
 /** @import {Seen} from '../core/seen.js' */
+/** @typedef {{inbox: Inbox, opened: Opened}} Part a request, or a batch of a release, with the inbox that decides it */
+/** @typedef {{seen: Seen, obstacle: string}} Reviewed `obstacle` is the reason why the approval must wait, or empty */
+/** @typedef {Part & Reviewed & {view: RequestView, lacking: boolean, notes: string[]}} State `lacking` if a device lacks the approval or an unlock answer */
 
 const LONGEST_REASON = 256;
 const LAPSES = [['When the request expires', ''], ['After 15 minutes', 900], ['After 2 hours', 7200], ['After 1 day', 86400]];
@@ -27,11 +31,47 @@ function choice(control, id, effect) {
   return h('div', { class: 'choice' }, control, h('p', { id, class: 'small' }, effect));
 }
 
+/** @param {State[]} some */
+const keys = (some) => keysOf(some.map(({ opened }) => opened));
+
+/** Joins the parts' sentences. It names the keys unless all parts have the same. @param {State[]} some @param {(part: State) => string} textOf */
+function byKey(some, textOf) {
+  const texts = distinct(some.map(textOf));
+  return texts.map((text) => (texts.length > 1 ? `${sentence(keys(some.filter((part) => textOf(part) === text)))}: ${text}` : text)).join(' ');
+}
+
+/** @param {State} part */
+const unlocking = ({ opened: { unlocks, request } }) => (unlocks.length === 0 ? [] :
+  [`Approving also unlocks the share of key ${request.key} at ${unlocks.join(', ')}${request.purpose === 'unlock' ? '' : ', for this request'}.`]);
+
+/** @param {State} part */
+const decided = ({ view, inbox }) => decisionOf(view, inbox.principal);
+
+/** @param {State} part */
+const principalsOf = ({ view, inbox }) => (inbox.principal === inbox.card.name ? approvedFor(view, inbox.principal) : []);
+
+/** @param {State} part */
+const canRefuse = (part) => !isOver(part.view) && decided(part) !== 'refused';
+
+/** @param {State} part */
+const canWithdraw = (part) => canRefuse(part) && decided(part) === 'approved' && part.view.state !== 'signing';
+
+/** Returns true if a part still waits for this approver. @param {State} part */
+const isWanted = (part) => canRefuse(part) && part.view.state !== 'approved' &&
+  !(principalsOf(part).length > 0 && part.opened.objection) && (decided(part) === 'open' || part.lacking);
+
+/** @param {State} part */
+const canApprove = (part) => isWanted(part) && !part.opened.objection;
+
 /**
- * @param {{inbox: Inbox, opened: Opened, headline: string, acting: import('../ui/dom.js').Child, warnings: () => string[], onView: (view: RequestView) => void}} sheet
+ * @param {{parts: Part[], noun: 'request' | 'release', headline: string, acting: import('../ui/dom.js').Child, warnings: () => string[],
+ *   onView: (view: RequestView) => void}} sheet
  */
-export function decisionCard({ inbox, opened, headline, acting, warnings, onView }) {
-  const { request } = opened;
+export function decisionCard({ parts: given, noun, headline, acting, warnings, onView }) {
+  /** @type {State[]} */
+  const parts = given.map(({ inbox, opened }) =>
+    ({ inbox, opened, view: opened.view, lacking: Object.keys(opened.follows).length + opened.unlocks.length > 0, seen: 'nothing', obstacle: '', notes: [] }));
+  const [{ inbox, opened }] = parts;
   const approver = inbox.principal;
   const you = approver === inbox.card.name ? 'You' : approver;
   const status = h('div', { class: 'stack' });
@@ -41,30 +81,41 @@ export function decisionCard({ inbox, opened, headline, acting, warnings, onView
   const withdraw = button('Withdraw approval', askWithdrawal);
   const refuse = button('Refuse', askRefusal, 'danger');
   const end = button('End the grant', askRefusal, 'danger');
-  const isGrant = request.purpose === 'grant';
-  const inUse = () => isGrant && view.state === 'approved';
-  const unlocking = opened.unlocks.length > 0 &&
-    `Approving also unlocks the share of key ${request.key} at ${opened.unlocks.join(', ')}${request.purpose === 'unlock' ? '' : ', for this request'}.`;
+  const isGrant = opened.request.purpose === 'grant';
+  const inUse = () => isGrant && parts[0].view.state === 'approved';
   const subject = () => h('strong', { class: 'says' }, safeText(headline));
+  const refusing = () => byKey(parts.filter(canRefuse), (part) => refusalEffect(part.inbox, part.opened));
   /** The part of the Approve dialog that follows the request's state. */
   const outlook = h('div', { class: 'stack', 'aria-live': 'polite' });
-  let view = opened.view;
-  /** A device lacks the approval, or an unlock answer. */
-  let lacking = Object.keys(opened.follows).length + opened.unlocks.length > 0;
-  let obstacle = '';
-  /** @type {Seen} */
-  let seen = 'nothing';
-  /** @type {string[]} */
-  let notes = [];
   let drawn = '';
 
-  /** @param {Promise<{view: RequestView, notes: string[], missing?: number}>} act @param {string} done */
-  async function finish(act, done) {
-    const outcome = await act;
-    notes = outcome.missing ? [`Your part is recorded. ${outcome.missing} more must sign before it counts.`, ...outcome.notes] : outcome.notes;
-    if (!outcome.missing) lacking = false;
-    onView(outcome.view);
-    announce(outcome.missing ? notes[0] : done);
+  /** Names some of the parts, or the whole. @param {State[]} some */
+  const scope = (some, article = 'this') => (some.length === parts.length ? `${article} ${noun}` : `the part for ${keys(some)}`);
+
+  /**
+   * Returns a dialog's action, which decides each part in turn and goes on after a failure. A repeat takes only those that failed.
+   * @param {State[]} chosen @param {(part: State) => Promise<Outcome>} act @param {string} done
+   */
+  function forEachOf(chosen, act, done) {
+    const left = new Set(chosen);
+    return async () => {
+      /** @type {Map<State, unknown>} */
+      const failures = new Map();
+      let result = done;
+      for (const part of left) {
+        const outcome = await act(part).catch((error) => void failures.set(part, error));
+        if (!outcome) continue;
+        left.delete(part);
+        if (outcome.missing) result = `Your part is recorded. ${outcome.missing} more must sign before it counts.`;
+        else part.lacking = false;
+        part.notes = outcome.missing ? [result, ...outcome.notes] : outcome.notes;
+        onView(outcome.view);
+      }
+      if (left.size === 0) return announce(result);
+      const reasons = byKey([...left], (part) => sentence(withoutCodes(/** @type {Error} */ (failures.get(part)).message)).replace(/\.?$/, '.'));
+      if (left.size === chosen.length) throw chosen.length === 1 ? failures.get(chosen[0]) : new Error(reasons);
+      throw new Error(`${done} for ${keys(chosen.filter((part) => !left.has(part)))}, but not for ${keys([...left])}. ${reasons} Try again to send the rest.`);
+    };
   }
 
   /** A decision removes the button that had the focus. @param {Parameters<typeof dialog>[0]} question */
@@ -75,45 +126,53 @@ export function decisionCard({ inbox, opened, headline, acting, warnings, onView
   function askApproval() {
     const lapse = h('select', {}, LAPSES.map(([label, value]) => h('option', { value }, label)));
     const comment = h('input', { maxlength: LONGEST_REMARK, autocomplete: 'off' });
-    const stated = seen;
+    const chosen = parts.filter(canApprove);
+    const stated = chosen.map(({ seen }) => seen);
     const count = warnings().length;
     const progress = h('progress', { 'aria-label': 'Unlocking', hidden: true });
     return ask({
-      title: 'Approve this request?',
+      title: `Approve ${scope(chosen)}?`,
       confirm: 'Sign the approval',
       body: [
         // With the focus in a field, a second Enter would sign, and a phone's keyboard would cover the text.
-        h('div', { tabindex: -1, autofocus: true }, subject()), seenNotice(stated, statesSeen(inbox.ring)), noteOf(opened),
-        facts([['Key', request.key], ['Asked by', request.requester], ...jobFacts(opened.job), you !== 'You' && ['In the name of', approver]]),
+        h('div', { tabindex: -1, autofocus: true }, subject()), seenNotice(weakest(stated), statesSeen(inbox.ring)), noteOf(opened),
+        facts([[chosen.length === 1 ? 'Key' : 'Keys', chosen.map((part) => part.opened.request.key).join(', ')],
+          ['Asked by', opened.request.requester], ...jobFacts(opened.job), you !== 'You' && ['In the name of', approver]]),
         count > 0 && notice('warn', `The sheet has ${count === 1 ? 'a warning' : `${count} warnings`}`),
         outlook,
         field('Comment (optional)', comment, 'Other approvers see it, and it stays in the evidence.'),
         field('Let my approval lapse', lapse, 'You can withdraw it until the devices start to sign.'), progress,
       ],
-      async action() {
+      action: forEachOf(chosen, async (part) => {
         // A comparison can end, or a file be dropped, while the dialog is open.
-        allow(!obstacle, 'approval:seen', `Close this dialog. ${obstacle}`);
-        await finish(inbox.approve(opened, {
+        allow(!part.obstacle, 'approval:seen', `Close this dialog. ${part.obstacle}`);
+        const at = chosen.indexOf(part);
+        return part.inbox.approve(part.opened, {
           validFor: Number(lapse.value) || undefined,
           comment: comment.value,
-          seen: stated,
-          onProgress: (value) => Object.assign(progress, { value, hidden: false }),
-        }), 'Approved');
-      },
+          seen: stated[at],
+          onProgress: (fraction) => Object.assign(progress, { value: (at + fraction) / chosen.length, hidden: false }),
+        });
+      }, 'Approved'),
     });
   }
 
   function askRefusal() {
     const reason = h('input', { required: true, maxlength: LONGEST_REASON, pattern: '.*\\S.*', autocomplete: 'off' });
     return ask({
-      title: inUse() ? 'End this grant?' : 'Refuse this request?',
+      title: inUse() ? 'End this grant?' : `Refuse this ${noun}?`,
       confirm: inUse() ? 'End it for everyone' : 'Sign the refusal',
       danger: true,
       body: [
-        subject(), notice('info', refusalEffect(inbox, opened), 'You cannot take it back.'),
+        subject(), notice('info', refusing(), 'You cannot take it back.'),
         field('Reason', reason, 'The requester, other approvers and the audit log get this text.'),
       ],
-      action: () => finish(inbox.refuse(opened, reason.value.trim()), 'Refused'),
+      action: forEachOf(parts.filter(canRefuse), (part) => part.inbox.refuse(part.opened, reason.value.trim()).catch(async (error) => {
+        // A requester that waits ends the other parts as soon as one is refused.
+        const latest = parts.length > 1 && await part.inbox.describe(part.opened.id);
+        if (latest && latest.view.state === 'refused') return { view: latest.view, notes: [] };
+        throw error;
+      }), 'Refused'),
     });
   }
 
@@ -122,48 +181,55 @@ export function decisionCard({ inbox, opened, headline, acting, warnings, onView
       title: 'Withdraw your approval?',
       confirm: 'Withdraw',
       body: h('p', {}, 'You may approve again later. Only a refusal takes that second approval back.'),
-      action: () => finish(inbox.withdraw(opened), 'Withdrawn'),
+      action: forEachOf(parts.filter(canWithdraw), (part) => part.inbox.withdraw(part.opened), 'Withdrawn'),
     });
   }
 
+  /** Says what the approver has decided, and which parts take no decision any more. */
+  function past() {
+    const principals = distinct(parts.flatMap(principalsOf));
+    const [approved, refused] = ['approved', 'refused'].map((decision) => parts.filter((part) => decided(part) === decision));
+    const enough = parts.filter((part) => !isGrant && part.view.state === 'approved' && decided(part) === 'open');
+    const ends = distinct(parts.filter(({ view }) => isOver(view)).map(({ view }) => view.state));
+    return [
+      principals.length > 0 && notice('ok', `You approved for ${principals.join(', ')}`),
+      approved.length > 0 && notice('ok', `${you} approved ${scope(approved)}`, approved.some(isWanted) && 'A device needs the approval again.'),
+      refused.length > 0 && notice('neutral', `${you} ${isGrant && ends.length ? 'ended this grant' : `refused ${scope(refused)}`}`),
+      enough.length > 0 && h('p', {}, `${sentence(scope(enough, 'the'))} has enough approvals.`),
+      ends.map((state) => h('p', {}, isGrant ? 'The grant has ended.'
+        : `${sentence(scope(parts.filter(({ view }) => view.state === state), 'the'))} ${state === 'expired' ? 'has' : 'was'} ${state}.`)),
+      distinct(parts.flatMap(({ notes }) => notes)).map((note) => h('p', {}, safeText(sentence(withoutCodes(note))))),
+    ];
+  }
+
   function draw() {
-    const decision = decisionOf(view, approver);
-    const closed = isOver(view) || decision === 'refused';
-    const principals = you === 'You' ? approvedFor(view, approver) : [];
-    const done = inUse() || (principals.length > 0 && opened.objection !== null);
-    const wanted = !closed && !done && (decision === 'open' || lacking);
-    const objection = opened.objection?.message ?? '';
-    const effect = approvalEffect(inbox, opened, view);
-    const state = JSON.stringify([view.people, view.state, effect, obstacle, notes, wanted]);
+    const due = parts.filter(canApprove);
+    const barred = parts.filter((part) => isWanted(part) && !canApprove(part));
+    const obstacle = due.find((part) => part.obstacle)?.obstacle;
+    const effect = byKey(due, (part) => approvalEffect(part.inbox, part.opened, part.view));
+    const unlocks = due.flatMap(unlocking);
+    const state = JSON.stringify([effect, obstacle, parts.map((part) => [part.view.people, part.view.state, part.notes, isWanted(part)])]);
     if (state === drawn) return;
     drawn = state;
-    fill(outlook, refusalNotice(view, approver), notice('info', effect, unlocking));
-    keepingFocus(() => fill(status,
-      principals.length > 0 && notice('ok', `You approved for ${principals.join(', ')}`),
-      decision === 'approved' && notice('ok', `${you} approved this request`, wanted && 'A device needs the approval again.'),
-      decision === 'refused' && notice('neutral', `${you} ${isGrant && isOver(view) ? 'ended this grant' : 'refused this request'}`),
-      isOver(view) && h('p', {}, isGrant ? 'The grant has ended.' : `The request ${view.state === 'expired' ? 'has' : 'was'} ${view.state}.`),
-      notes.map((note) => h('p', {}, safeText(sentence(withoutCodes(note))))),
-      wanted && objection && notice('warn', 'You cannot approve this request', safeText(sentence(objection))),
-      wanted && !objection && obstacle && h('p', { class: 'muted obstacle' }, obstacle),
-      wanted && !objection && !obstacle && choice(approve, 'approve-effect', unlocking ? `${effect} ${unlocking}` : effect),
-      !closed && decision === 'approved' && view.state !== 'signing' &&
-        choice(withdraw, 'withdraw-effect', 'Your approval stops counting. You may approve again.'),
-      !closed && choice(inUse() ? end : refuse, 'refuse-effect', refusalEffect(inbox, opened)),
-      !wanted && h('a', { href: '#/inbox' }, 'Back to the inbox')));
+    fill(outlook, refusalNotice(parts.map(({ view }) => view), approver), effect && notice('info', effect, unlocks.join(' ')));
+    keepingFocus(() => fill(status, past(),
+      barred.length > 0 && notice('warn', `You cannot approve ${scope(barred)}`, safeText(byKey(barred, (part) => sentence(part.opened.objection?.message ?? '')))),
+      obstacle ? h('p', { class: 'muted obstacle' }, obstacle) : due.length > 0 && choice(approve, 'approve-effect', [effect, ...unlocks].join(' ')),
+      parts.some(canWithdraw) && choice(withdraw, 'withdraw-effect', 'Your approval stops counting. You may approve again.'),
+      parts.some(canRefuse) && choice(inUse() ? end : refuse, 'refuse-effect', refusing()),
+      !parts.some(isWanted) && h('a', { href: '#/inbox' }, 'Back to the inbox')));
   }
 
   return {
     element,
     /** @param {RequestView} next */
     show(next) {
-      view = next;
+      for (const part of parts) if (part.opened.id === next.id) part.view = next;
       draw();
     },
-    /** @param {Seen} sofar @param {string} why the approval must wait, or empty */
-    reviewed(sofar, why) {
-      seen = sofar;
-      obstacle = why;
+    /** @param {Reviewed[]} sofar for each part */
+    reviewed(sofar) {
+      parts.forEach((part, at) => Object.assign(part, sofar[at]));
       draw();
     },
   };

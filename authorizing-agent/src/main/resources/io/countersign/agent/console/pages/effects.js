@@ -1,4 +1,5 @@
 // One sentence on what each decision will do. The rules are the record's, and the counts are the coordinator's claim.
+import { claimOf } from '../core/release.js';
 import { ADMIN_KEY } from '../core/ring.js';
 import { isOwn, serves } from '../core/rights.js';
 
@@ -6,7 +7,8 @@ import { isOwn, serves } from '../core/rights.js';
 /** @import {Request, RequestView} from '../core/request.js' */
 
 /** @param {Request} request */
-function outcome({ purpose, key }) {
+function outcome({ name, purpose, key }) {
+  if (claimOf({ name, purpose })) return 'allows these files to be signed';
   if (purpose === 'admin' && key === ADMIN_KEY) return 'signs the change to the ring';
   return new Map([
     ['grant', 'grants signing without further approvals'], ['batch', 'allows the whole batch to be signed'],

@@ -2,29 +2,36 @@
 import { pause } from '../core/calls.js';
 import { principals } from '../core/delegating.js';
 import { CallFailed, CheckFailed, NotAllowed } from '../core/errors.js';
+import { RELEASE_CHECK, keysOf, releaseTitle } from '../core/release.js';
 import { isOwn, serves } from '../core/rights.js';
 import { fileOf, plainName } from '../core/subject.js';
 import { announce, fill, h, safeText, time } from '../ui/dom.js';
 import { arrange, keepingFocus } from '../ui/list.js';
 import { badge, button, empty, icon, pageHead } from '../ui/parts.js';
 import { jobFacts, noteOf, refusalLine } from './context.js';
-import { headlineOf, plainHeadline, review } from './document.js';
+import { headlineOf, plainHeadline, review, sentence } from './document.js';
 import { fileLine } from './file.js';
 import { staleNotice } from './live.js';
-import { approvals, approvedFor, decisionOf, isOver, refusalsOf, stateBadge } from './progress.js';
+import { approvals, approvedFor, decisionOf, isOver, othersRefusals, stateBadge } from './progress.js';
 import { rehearsalNotice } from './rehearsal.js';
 
 /** @typedef {import('./progress.js').RequestView} RequestView */
+/** @typedef {import('../core/release.js').Release} Release */
 /**
  * @typedef {{view: RequestView, check: 'none' | 'verified' | 'failed', drawn: string, item: HTMLElement, link: HTMLElement,
- *   signed?: import('../core/request.js').Signed, headline?: string}} Row
+ *   signed?: import('../core/request.js').Signed, headline?: string, broken?: string}} Row `broken` is the fault of the release that it claims
  */
 
 const PAGE = 50;
 const RETRY_MS = 3000;
+/** The time for which a row waits for the other parts of its release. */
+const ARRIVAL_SECONDS = 60;
 /** A larger plain document is not fetched for its headline. */
 const LARGEST_DOCUMENT = 16 << 10;
 const SIGNED_FIELDS = /** @type {const} */ (['name', 'key', 'requester', 'digest', 'size', 'notAfter']);
+
+/** @param {RequestView} view @param {import('../core/request.js').Request} request */
+const describes = (view, request) => SIGNED_FIELDS.every((name) => request[name] === view[name]);
 
 /** @param {import('./routes.js').Visit} visit */
 export async function inboxPage({ session, signal }) {
@@ -34,6 +41,8 @@ export async function inboxPage({ session, signal }) {
   let views = first;
   /** @type {Map<string, Row>} */
   const rows = new Map();
+  /** The verified releases, by the ids of their parts. A name alone never joins rows. @type {Map<string, Release>} */
+  const releases = new Map();
   const filter = h('input', { type: 'search', placeholder: 'Filter by name, key or requester', 'aria-label': 'Filter the requests', oninput: draw });
   const summary = h('span');
   const problem = h('div');
@@ -52,6 +61,43 @@ export async function inboxPage({ session, signal }) {
     decisionOf(view, name) === 'open' && !askedBy(view, name) && !askedBy(view, me) && (name === me || decisionOf(view, me) === 'open') &&
     ring.registrations(name).some((at) => serves(ring, view, at) && !countsAt(view, at.device)));
 
+  /** Returns the verified release of a request that the list describes correctly. @param {RequestView} view */
+  function releaseOf(view) {
+    const release = releases.get(view.id);
+    return release?.parts.some(({ id, request }) => id === view.id && describes(view, request)) ? release : undefined;
+  }
+
+  /** Returns the listed parts of a request's release, or else the request alone. @param {RequestView} view */
+  function partsOf(view) {
+    const release = releaseOf(view);
+    return release ? views.filter((one) => releaseOf(one) === release) : [view];
+  }
+
+  /** Returns true if an open request has a row. The row of a release is that of a part that needs the person, if any does. @param {RequestView} view */
+  function hasRow(view) {
+    const open = partsOf(view).filter((one) => !isOver(one));
+    return view === (open.find(seatOf) ?? open.find(({ state }) => state !== 'approved') ?? open[0]);
+  }
+
+  /** @param {Row} row @param {import('../core/inbox.js').Asked} asked */
+  async function findRelease(row, asked) {
+    try {
+      const release = await inbox.release(asked);
+      release?.parts.forEach(({ id }) => releases.has(id) || releases.set(id, release));
+    } catch (error) {
+      if (!(error instanceof CheckFailed && error.check === RELEASE_CHECK)) throw error;
+      row.broken = error.message;
+      // The list does not change when a part arrives for another person's key.
+      if (Date.now() / 1000 - asked.view.accepted < ARRIVAL_SECONDS) verifyLater(row);
+    }
+  }
+
+  /** @param {Row} row */
+  const verifyLater = (row) => pause(RETRY_MS, signal).then(() => signal.aborted || watch(row.item));
+
+  /** @param {Row} row */
+  const redraw = (row) => drawRow(row, releaseOf(row.view), partsOf(row.view), me, seatOf(row.view));
+
   /** @param {string} id */
   async function verify(id) {
     const row = rows.get(id);
@@ -59,16 +105,20 @@ export async function inboxPage({ session, signal }) {
     try {
       const asked = await inbox.describe(id);
       const { request } = asked;
-      const content = request.purpose === 'document' && request.size > LARGEST_DOCUMENT ? null : (await inbox.fetch(asked)).content;
-      // If the node cannot describe it, the row keeps the signed name, and the sheet gives the reason.
-      row.headline = await review(session, asked, content).then(headlineOf).catch(() => undefined);
+      if (!releases.has(id)) await findRelease(row, asked);
+      if (!releases.has(id)) {
+        const content = request.purpose === 'document' && request.size > LARGEST_DOCUMENT ? null : (await inbox.fetch(asked)).content;
+        // If the node cannot describe it, the row keeps the signed name, and the sheet gives the reason.
+        row.headline = await review(session, asked, content).then(headlineOf).catch(() => undefined);
+      }
       row.signed = asked;
-      row.check = SIGNED_FIELDS.every((name) => request[name] === row.view[name]) ? 'verified' : 'failed';
+      row.check = describes(row.view, request) ? 'verified' : 'failed';
     } catch (error) {
       if (error instanceof CheckFailed && !(error instanceof NotAllowed)) row.check = 'failed';
-      else if (error instanceof CallFailed) pause(RETRY_MS, signal).then(() => signal.aborted || watch(row.item));
+      else if (error instanceof CallFailed) verifyLater(row);
     }
-    drawRow(row, me, seatOf(row.view));
+    if (releases.has(id)) draw();
+    else redraw(row);
   }
 
   /** @param {RequestView} view */
@@ -83,18 +133,18 @@ export async function inboxPage({ session, signal }) {
       row.check = 'failed';
     }
     row.view = view;
-    drawRow(row, me, seatOf(row.view));
+    redraw(row);
     return row.item;
   }
 
   function draw() {
     const words = filter.value.toLowerCase().split(/\s+/);
-    const open = views.filter((view) => !isOver(view));
-    const found = open.filter(({ name, key, requester, id }) => {
-      const row = rows.get(id);
-      const text = [name, key, requester, row?.headline, row?.signed?.request.note, row?.signed?.request.subject?.sha256].join(' ').toLowerCase();
+    const open = views.filter(hasRow);
+    const found = open.filter((view) => partsOf(view).some(({ name, key, requester, id }) => {
+      const [row, release] = [rows.get(id), releases.get(id)];
+      const text = [name, key, requester, release ? releaseTitle(release) : row?.headline, row?.signed?.request.note, row?.signed?.request.subject?.sha256].join(' ').toLowerCase();
       return words.every((word) => text.includes(word) || id.startsWith(word));
-    });
+    }));
     const waiting = open.filter(seatOf).length;
     fill(summary, waiting ? `${waiting.toLocaleString('en')} ${waiting === 1 ? 'request needs' : 'requests need'} your decision.` : 'Nothing needs your decision.');
     keepingFocus(() => {
@@ -112,7 +162,7 @@ export async function inboxPage({ session, signal }) {
     const known = new Set(views.map((view) => view.id));
     const listed = new Set(list.map((view) => view.id));
     const added = list.filter((view) => !known.has(view.id) && seatOf(view)).length;
-    known.forEach((id) => listed.has(id) || rows.delete(id));
+    known.forEach((id) => listed.has(id) || [rows, releases].forEach((kept) => kept.delete(id)));
     views = list;
     fill(problem);
     draw();
@@ -155,19 +205,21 @@ function group(title, redraw) {
 
 /**
  * @param {Row} row
+ * @param {Release | undefined} release
+ * @param {RequestView[]} parts all requests for which the row stands
  * @param {string} me
  * @param {string} [seat]
  */
-function drawRow(row, me, seat = me) {
+function drawRow(row, release, parts, me, seat = me) {
   const { view, check } = row;
-  const drawn = JSON.stringify([view, check, Math.floor(Date.now() / 60_000)]);
+  const drawn = JSON.stringify([parts, check, release?.id, row.broken, Math.floor(Date.now() / 60_000)]);
   if (drawn === row.drawn) return;
   row.drawn = drawn;
   const decision = decisionOf(view, me);
   const mark = { none: 'Not verified yet', verified: 'Verified', failed: 'Failed a check' }[check];
   const signed = check === 'verified' && row.signed;
   const name = signed ? fileOf(signed.request).name : plainName(view.name);
-  const headline = signed ? row.headline ?? plainHeadline(signed) : name;
+  const headline = release ? `Release: ${releaseTitle(release)}` : signed ? row.headline ?? plainHeadline(signed) : name;
   const [principal] = approvedFor(view, me);
   const own = seat !== me ? badge(`For ${seat}`, 'info')
     : principal ? badge(`You approved for ${principal}`, 'ok')
@@ -179,9 +231,10 @@ function drawRow(row, me, seat = me) {
     h('span', { class: 'subject' }, h('strong', {}, safeText(headline)), signed && [noteOf(signed), fileLine(fileOf(signed.request))],
       h('span', { class: 'muted small' },
         signed && signed.request.purpose === 'document' && !headline.includes(name) && [safeText(name), ' · '],
-        'Key ', safeText(view.key), ' · asked by ', safeText(view.requester), ' ', time(view.accepted)),
+        safeText(release ? sentence(keysOf(release.parts)) : `Key ${view.key}`), ' · asked by ', safeText(view.requester), ' ', time(view.accepted)),
       signed && signed.job && h('span', { class: 'says muted small' }, 'CI job', jobFacts(signed.job).map(([, value]) => [' · ', value])),
-      refusalsOf(view).filter(({ agent }) => agent !== me).map(({ agent, reason }) => refusalLine(agent, reason))),
+      !release && row.broken && h('span', { class: 'says refusal small' }, 'Its release fails the check: ', safeText(row.broken)),
+      othersRefusals(parts, me).map(({ agent, reason }) => refusalLine(agent, reason))),
     h('span', { class: 'row' }, check === 'failed' ? badge(mark, 'bad') : [own, view.state !== 'collecting' && stateBadge(view)]),
     h('span', { class: 'standing muted small' }, approvals(view), h('span', {}, 'Expires ', time(view.notAfter))));
 }

@@ -46,6 +46,13 @@ export function decisionOf({ people }, approver) {
 /** @param {RequestView} view */
 export const refusalsOf = ({ people }) => people.declined.filter((each) => each.lasting);
 
+/** Leaves out repeated values, such as one comment on each part of a release. @template T @param {T[]} values */
+export const distinct = (values) => [...new Map(values.map((value) => [JSON.stringify(value), value])).values()];
+
+/** Returns the refusals of everyone but `approver`, each once. @param {RequestView[]} views @param {string} approver */
+export const othersRefusals = (views, approver) =>
+  distinct(views.flatMap(refusalsOf).filter(({ agent }) => agent !== approver).map(({ agent, reason }) => ({ agent, reason })));
+
 /**
  * Returns the people and roles in whose name a person has approved.
  * @param {RequestView} view

@@ -8,9 +8,9 @@ import { evidencePage } from './evidence.js';
 import { historyPage } from './history.js';
 import { inboxPage } from './inbox.js';
 import { peoplePage } from './people.js';
+import { requestPage } from './request.js';
 import { requestsPage } from './requests.js';
 import { ringPage } from './ring.js';
-import { sheetPage } from './sheet.js';
 import { signPage } from './sign.js';
 import { signaturePage } from './signature.js';
 import { timelinePage } from './timeline.js';
@@ -20,7 +20,7 @@ import { timelinePage } from './timeline.js';
 /** @type {import('../ui/router.js').Route<import('../core/session.js').Session>[]} */
 export const routes = [
   { path: 'inbox', title: 'Inbox', icon: 'inbox', approvers: true, render: inboxPage },
-  { path: 'request', title: 'Request', parent: 'inbox', approvers: true, render: sheetPage },
+  { path: 'request', title: 'Request', parent: 'inbox', approvers: true, render: requestPage },
   { path: 'sign', title: 'Sign a file', icon: 'pen', approvers: true, render: signPage },
   { path: 'signature', title: 'Signature', parent: 'sign', approvers: true, render: signaturePage },
   { path: 'delegations', title: 'Delegations', icon: 'people', approvers: true, render: delegationsPage },
