@@ -38,6 +38,5 @@ start_command_server
 follow guides/add-and-remove-a-person.md "$CS"
 follow guides/ssh-certificates.md "$CS"
 follow guides/root-ca-and-acme.md "$CS"
-follow guides/sign-a-release-from-ci.md "$CS"
 follow guides/sign-packages.md "$CS"
 stop_command_server

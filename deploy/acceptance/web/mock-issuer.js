@@ -9,8 +9,8 @@ let key = newKey();
 const [sha, tag] = argv.slice(2);
 const ref = tag ? `refs/tags/${tag}` : 'refs/heads/main';
 const jobs = {
-  github: { sub: `repo:acme/app:ref:${ref}`, repository: 'acme/app', ref, ref_protected: 'true', sha, run_id: '1', event_name: 'push' },
-  gitlab: { sub: `project_path:acme/app:ref_type:tag:ref:${tag}`, project_path: 'acme/app', ref: tag, ref_path: ref, ref_protected: 'true', sha },
+  github: { sub: `repo:acme/app:ref:${ref}`, repository: 'acme/app', repository_id: '123456', ref, ref_protected: 'true', sha, run_id: '1', event_name: 'push' },
+  gitlab: { sub: `project_path:acme/app:ref_type:tag:ref:${tag}`, project_path: 'acme/app', project_id: '123456', ref: tag, ref_path: ref, ref_protected: 'true', sha },
 };
 const encode = (part) => Buffer.from(JSON.stringify(part)).toString('base64url');
 let issuer;

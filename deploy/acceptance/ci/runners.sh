@@ -1,0 +1,42 @@
+# shellcheck shell=bash disable=SC2154
+# Runs single jobs of the repository $project, for $tag, with act or gitlab-ci-local. Each job gets a new workspace and none of this shell's variables.
+# A job's output is also appended to $work/jobs.log.
+runners=$root/target/runners/bin
+ci=$root/deploy/acceptance/ci
+[ -x "$runners/act" ] || fail "act is missing: run '.ci/install --full'"
+node_packages "$ci"
+mkdir -p "$work"/{runner,artifacts}
+
+on_runner() (
+  cd "$project" || exit
+  umask 022
+  env -i "PATH=$PATH" "HOME=$work/runner" "TMPDIR=$work/runner" LC_ALL=C.UTF-8 "COUNTERSIGN_JAVA_OPTS=$COUNTERSIGN_JAVA_OPTS" "$@" 2>&1 |
+    tee -a "$work/jobs.log"
+)
+
+# github JOB [SED_SCRIPT]: the script edits the workflow for this run. 'needs' is dropped, because act would repeat the earlier jobs.
+github() {
+  sed -e '/^ *needs:/d' -e "${2:-}" "$project/.github/workflows/release.yml" >"$work/release.yml"
+  jq -n --arg ref "refs/tags/$tag" '{$ref}' >"$work/event.json"
+  on_runner ACT_DISABLE_VERSION_CHECK=1 "$runners/act" push --job "$1" --workflows "$work/release.yml" --eventpath "$work/event.json" \
+    --platform ubuntu-latest=-self-hosted --action-offline-mode --no-cache-server --container-daemon-socket - --secret GITHUB_TOKEN=unused-secret \
+    --local-repository "actions/upload-artifact@v5=$ci/upload-artifact" --local-repository "actions/download-artifact@v5=$ci/download-artifact" \
+    --env "ARTIFACTS=$work/artifacts" --env GITHUB_REPOSITORY=acme/app \
+    --env "ACTIONS_ID_TOKEN_REQUEST_URL=$github_issuer/token?v=1" --env ACTIONS_ID_TOKEN_REQUEST_TOKEN=mock
+}
+
+gitlab_ci_local() {
+  # It expands variables in values, where '$$' stands for '$'.
+  on_runner "$runners/node" "$ci/node_modules/.bin/gitlab-ci-local" "$@" --force-shell-executor --shell-isolation --no-artifacts-to-source --no-color \
+    --variable "CI_COMMIT_TAG=${tag//$/\$\$}"
+}
+
+# gitlab JOB [OPTION...]: gitlab-ci-local ignores id_tokens, so this issues the token that the pipeline declares.
+# Only the preview checks GitLab's schema, which is slow.
+gitlab() {
+  local name audience token
+  [ -s "$work/pipeline.yml" ] || gitlab_ci_local --preview >"$work/pipeline.yml"
+  read -r _ name _ audience < <(grep -m 1 -A 2 id_tokens: "$work/pipeline.yml" | xargs)
+  token=$(curl -sSf -H 'Authorization: Bearer mock' "$gitlab_issuer/token?pipeline=1&audience=$audience" | jq -r .value)
+  gitlab_ci_local "$@" --json-schema-validation=false --variable "${name%:}=$token"
+}

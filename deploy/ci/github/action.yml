@@ -1,0 +1,63 @@
+name: Countersign
+description: Asks a Countersign ring to sign the files of a signing list, or collects and verifies the signatures in a later job.
+inputs:
+  step:
+    description: ask or collect.
+    required: true
+  client-url:
+    description: The address of countersign-client-VERSION.zip. The default is the variable COUNTERSIGN_CLIENT_URL.
+  client-sha256:
+    description: The SHA-256 of that archive. The default is the variable COUNTERSIGN_CLIENT_SHA256.
+  list:
+    description: The signing list.
+    default: signing.conf
+  connection:
+    description: The ring's connection file.
+    default: ring.connection
+  artifact:
+    description: The name of the artifact that carries the files to the approvers and to the collecting job.
+    default: unsigned
+  note:
+    description: A note for the approvers.
+  valid-for:
+    description: The time that people have to approve.
+    default: 7d
+  wait:
+    description: The longest time that collect waits.
+    default: 5m
+  require:
+    description: Demands on the evidence besides this repository, commit and tag, one NAME=VALUE in a line.
+outputs:
+  id:
+    description: The id that people approve.
+    value: ${{ steps.sign.outputs.id }}
+runs:
+  using: composite
+  steps:
+    - if: inputs.step == 'collect'
+      uses: actions/download-artifact@v5
+      with:
+        name: ${{ inputs.artifact }}
+    - id: sign
+      shell: bash
+      run: bash "$GITHUB_ACTION_PATH/sign.sh"
+      # Inputs reach the script as variables, so that no shell parses them.
+      env:
+        SIGN_STEP: ${{ inputs.step }}
+        SIGN_CLIENT_URL: ${{ inputs.client-url }}
+        SIGN_CLIENT_SHA256: ${{ inputs.client-sha256 }}
+        SIGN_LIST: ${{ inputs.list }}
+        SIGN_CONNECTION: ${{ inputs.connection }}
+        SIGN_ARTIFACT: ${{ inputs.artifact }}
+        SIGN_NOTE: ${{ inputs.note }}
+        SIGN_VALID_FOR: ${{ inputs.valid-for }}
+        SIGN_WAIT: ${{ inputs.wait }}
+        SIGN_REQUIRE: ${{ inputs.require }}
+    - if: inputs.step == 'ask'
+      uses: actions/upload-artifact@v5
+      with:
+        name: ${{ inputs.artifact }}
+        path: ${{ steps.sign.outputs.staged }}
+        include-hidden-files: true
+        if-no-files-found: error
+        overwrite: true

@@ -1,0 +1,91 @@
+#!/usr/bin/env bash
+# Runs one step of action.yml. The client fetches the job's token itself, so this script never holds it.
+set -euo pipefail
+exec 2>&1
+
+fail() {
+  printf 'countersign: %s\n' "$1"
+  exit "${2:-1}"
+}
+
+install_client() {
+  local url=${SIGN_CLIENT_URL:-${COUNTERSIGN_CLIENT_URL:-}} pinned=${SIGN_CLIENT_SHA256:-${COUNTERSIGN_CLIENT_SHA256:-}} actual
+  [[ -n $url && $pinned =~ ^[[:xdigit:]]{64}$ ]] || fail "set client-url to the client archive's address, and client-sha256 to its 64 hexadecimal digits"
+  curl --fail --silent --show-error --location --globoff --retry 3 --output "$scratch/client.zip" --url "$url" ||
+    fail 'the client could not be downloaded: check client-url'
+  actual=$(sha256sum <"$scratch/client.zip" | cut -c1-64)
+  [ "$actual" = "${pinned,,}" ] || fail "the download has the SHA-256 $actual, not the pinned one, and was not run: check client-url and client-sha256"
+  unzip -q "$scratch/client.zip" -d "$scratch"
+  # The build may have selected an older Java than the client needs. Hosted runners name their others.
+  export JAVA_HOME=${JAVA_HOME_21_X64:-${JAVA_HOME_17_X64:-${JAVA_HOME:-}}}
+}
+
+countersign() { sh "$scratch"/countersign-client-*/bin/countersign "$@"; }
+
+# summarize TITLE [FILTER]: appends to the job's summary. Markdown is not parsed in one line of HTML.
+summarize() {
+  jq -r --arg title "$1" '["<h3>\($title)</h3>", @html "<p>\(.detail // .error)</p>", '"${2:-empty}"'] | add | gsub("[\r\n]"; " ") + "\n"' \
+    "$result" >>"$GITHUB_STEP_SUMMARY"
+}
+
+summarize_pending() {
+  summarize 'Waiting for approval' '(.links[] | @html "<p><a href=\"\(.)\">Approve in the console</a></p>"),
+    @html "<p>Rebuild the files, or unpack the artifact <code>\(env.SIGN_ARTIFACT)</code>. To approve in a terminal:</p>",
+    @html "<pre>countersign approve \(.id) --document \(.from | @sh)</pre>"'
+}
+
+# Copies the listed files, the pending state and the ids of earlier rounds. The rest of the workspace may hold secrets.
+stage_artifact() {
+  local path paths
+  mapfile -d '' paths < <(jq -j '[.files[].file, .pending] | unique[] + "\u0000"' "$result")
+  mkdir "$scratch/staged"
+  for path in "${paths[@]}" "$(jq -r .evidence "$result")"/*.release; do
+    [ -e "$path" ] || continue
+    path=$(realpath --no-symlinks --relative-to=. -- "$path")
+    [[ $path != ../* ]] || fail "$path is outside the workspace, so no artifact can carry it: change $SIGN_LIST"
+    cp --recursive --dereference --parents -- "$path" "$scratch/staged"
+  done
+  echo "staged=$scratch/staged" >>"$GITHUB_OUTPUT"
+}
+
+verify() {
+  local demand demands=("repository=$GITHUB_REPOSITORY" "commit=$GITHUB_SHA")
+  [[ $GITHUB_REF != refs/tags/* ]] || demands+=("tag=${GITHUB_REF#refs/tags/}")
+  while read -r demand; do
+    [ -z "$demand" ] || demands+=("$demand")
+  done <<<"$SIGN_REQUIRE"
+  countersign verify "--list=$SIGN_LIST" "--ring=$SIGN_CONNECTION" "${demands[@]/#/--require=}"
+}
+
+scratch=$(mktemp -d "$RUNNER_TEMP/countersign.XXXXXXXXXXXXXXXX")
+result=$scratch/result.json
+# The runner would obey a workflow command in a file's name or an approver's comment.
+echo "::stop-commands::${scratch##*.}"
+trap 'echo "::${scratch##*.}::"' EXIT
+
+case $SIGN_STEP in
+  ask) wait=0 ;;
+  collect) wait=$SIGN_WAIT ;;
+  *) fail "step is '$SIGN_STEP': set it to ask or collect" ;;
+esac
+[ -n "${ACTIONS_ID_TOKEN_REQUEST_URL:-}" ] || fail "this job cannot get a token: add 'id-token: write' to its permissions"
+install_client
+
+status=0
+countersign sign "--list=$SIGN_LIST" "--connection=$SIGN_CONNECTION" ${SIGN_NOTE:+"--note=$SIGN_NOTE"} "--valid-for=$SIGN_VALID_FOR" \
+  "--wait=$wait" --format=json >"$result" || status=$?
+if [[ $status != [045] ]]; then
+  cat "$result"
+  summarize 'Not signed'
+  exit "$status"
+fi
+jq -r '"id=\(.id)"' "$result" >>"$GITHUB_OUTPUT"
+[ "$status" -eq 0 ] || summarize_pending
+
+if [ "$SIGN_STEP" = ask ]; then
+  stage_artifact
+else
+  [ "$status" -eq 0 ] || fail 'the release is still pending: run this job again when people have approved and the devices are up' "$status"
+  verify
+  summarize 'Signed and verified'
+fi

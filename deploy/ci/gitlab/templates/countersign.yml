@@ -1,0 +1,135 @@
+# Adds two jobs. NAME-ask asks a Countersign ring to sign the files of a signing list, and NAME-collect collects and verifies the signatures.
+spec:
+  inputs:
+    client-url:
+      description: The address of countersign-client-VERSION.zip.
+    client-sha256:
+      description: The SHA-256 of that archive.
+      regex: ^[0-9a-fA-F]{64}$
+    audience:
+      description: The audience that 'member add-requester' printed.
+      regex: ^countersign:[0-9a-f]{64}$
+    needs:
+      description: The jobs whose artifacts hold the files.
+      type: array
+    list:
+      description: The signing list.
+      default: signing.conf
+    connection:
+      description: The ring's connection file.
+      default: ring.connection
+    from:
+      description: The list's directory of inputs.
+      default: dist
+    to:
+      description: The list's directory of results.
+      default: signed
+    evidence:
+      description: The list's directory of evidence.
+      default: evidence
+    note:
+      description: A note for the approvers.
+      default: ''
+    valid-for:
+      description: The time that people have to approve.
+      default: 7d
+    wait:
+      description: The longest time that the collecting job waits.
+      default: 5m
+    require:
+      description: Demands on the evidence besides this project, commit and tag, one NAME=VALUE in a line.
+      default: ''
+    name:
+      description: The prefix of the jobs' names.
+      default: sign
+    stage:
+      description: The stage of both jobs.
+      default: deploy
+    image:
+      description: An image with a JDK of version 17 or later, bash and curl.
+      default: maven:3-eclipse-temurin-21
+---
+.$[[ inputs.name ]]-countersign:
+  stage: $[[ inputs.stage ]]
+  image: $[[ inputs.image ]]
+  id_tokens:
+    SIGN_TOKEN:
+      aud: $[[ inputs.audience ]]
+  # Inputs reach the scripts as variables, so that no shell parses them.
+  variables:
+    SIGN_CLIENT_URL: $[[ inputs.client-url ]]
+    SIGN_CLIENT_SHA256: $[[ inputs.client-sha256 ]]
+    SIGN_LIST: $[[ inputs.list ]]
+    SIGN_CONNECTION: $[[ inputs.connection ]]
+    SIGN_NOTE: {value: '$[[ inputs.note ]]', expand: false}
+    SIGN_VALID_FOR: $[[ inputs.valid-for ]]
+    SIGN_WAIT: $[[ inputs.wait ]]
+    SIGN_REQUIRE: {value: '$[[ inputs.require ]]', expand: false}
+  before_script:
+    - |
+      # Installs the pinned client.
+      fail() { printf 'countersign: %s\n' "$1" >&2; exit "${2:-1}"; }
+      scratch=$(mktemp -d)
+      trap 'rm -rf "$scratch"' EXIT
+      curl --fail --silent --show-error --location --globoff --retry 3 --output "$scratch/client.zip" --url "$SIGN_CLIENT_URL" ||
+        fail 'the client could not be downloaded: check client-url'
+      actual=$(sha256sum <"$scratch/client.zip" | cut -c1-64)
+      [ "$actual" = "${SIGN_CLIENT_SHA256,,}" ] ||
+        fail "the download has the SHA-256 $actual, not the pinned one, and was not run: check client-url and client-sha256"
+      (cd "$scratch" && jar -xf client.zip)
+      countersign() { sh "$scratch"/countersign-client-*/bin/countersign "$@"; }
+
+      # sign WAIT: sets $status to 0 if the release is signed, and to 4 or 5 if it is pending. Any other outcome ends the job.
+      sign() {
+        (umask 077 && printenv SIGN_TOKEN >"$scratch/token")
+        status=0
+        countersign sign "--list=$SIGN_LIST" "--connection=$SIGN_CONNECTION" "--oidc-token-file=$scratch/token" \
+          ${SIGN_NOTE:+"--note=$SIGN_NOTE"} "--valid-for=$SIGN_VALID_FOR" "--wait=$1" --format=json >"$scratch/result.json" || status=$?
+        [[ $status == [045] ]] || { cat "$scratch/result.json"; exit "$status"; }
+      }
+  artifacts:
+    # Evidence names people.
+    access: developer
+    expire_in: 30 days
+
+$[[ inputs.name ]]-ask:
+  extends: .$[[ inputs.name ]]-countersign
+  needs: $[[ inputs.needs ]]
+  script:
+    - sign 0
+    - |
+      # Links the job's page to the consoles. Images with Java seldom have jq.
+      links=$({ grep -oE '"https?://[^"\\]+/#/request/[0-9a-f]{64}"' "$scratch/result.json" || true; } |
+        sed 's/.*/{"external_link": {"label": "Approve in the console", "url": &}}/' | paste -sd,)
+      printf '{"countersign": [%s]}\n' "$links" >countersign-links.json
+  artifacts:
+    paths:
+      - $[[ inputs.from ]]
+      - $[[ inputs.list ]].pending
+      - $[[ inputs.evidence ]]/*.release
+      - countersign-links.json
+    reports:
+      annotations: countersign-links.json
+
+$[[ inputs.name ]]-collect:
+  extends: .$[[ inputs.name ]]-countersign
+  needs:
+    - $[[ inputs.name ]]-ask
+  when: manual
+  # The pipeline must not pass without signatures.
+  allow_failure: false
+  script:
+    - sign "$SIGN_WAIT"
+    - |
+      # Verifies the result.
+      [ "$status" -eq 0 ] || fail 'the release is still pending: run this job again when people have approved and the devices are up' "$status"
+      demands=("repository=$CI_PROJECT_PATH" "commit=$CI_COMMIT_SHA" ${CI_COMMIT_TAG:+"tag=$CI_COMMIT_TAG"})
+      while read -r demand; do
+        [ -z "$demand" ] || demands+=("$demand")
+      done <<<"$SIGN_REQUIRE"
+      countersign verify "--list=$SIGN_LIST" "--ring=$SIGN_CONNECTION" "${demands[@]/#/--require=}" || exit $?
+  artifacts:
+    paths:
+      - $[[ inputs.from ]]
+      - $[[ inputs.to ]]
+      - $[[ inputs.evidence ]]
