@@ -46,7 +46,7 @@ function markOf({ entry, finding }) {
 function rowOf(entry, slot, describe, onShown) {
   const { purpose, size, alg, digest, content } = entry;
   const file = fileOf(entry);
-  const [mark, text, body] = [h('span'), h('div'), h('div', { class: 'stack' })];
+  const [mark, text, body] = [h('span', { class: 'verdict' }), h('div'), h('div', { class: 'stack' })];
   const details = content && h('details', {}, h('summary', {}, 'Content'), body);
   details?.addEventListener('toggle', () => {
     if (!details.open || !content) return;
