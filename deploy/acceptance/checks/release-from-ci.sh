@@ -134,6 +134,11 @@ on_github() {
   take "$work/artifacts/unsigned/dist"
   approve_release asked
   has "$work/page.output" 'pipeline says: "v2.4-[$](id)'
+  for name in ring.connection GNUmakefile; do
+    touch "$work/artifacts/unsigned/$name"
+    says 1 "the artifact .* $name" github collect
+    rm "$work/artifacts/unsigned/$name"
+  done
   says 0 'Signed and verified' github collect
   take "$work/artifacts/indexes/signed"
   approve_indexes

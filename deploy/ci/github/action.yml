@@ -38,6 +38,8 @@ runs:
       uses: actions/download-artifact@v5
       with:
         name: ${{ inputs.artifact }}
+        # In the workspace it could replace sign.sh, the list or the connection file.
+        path: ${{ runner.temp }}/countersign-artifact
     - id: sign
       shell: bash
       run: bash "$GITHUB_ACTION_PATH/sign.sh"

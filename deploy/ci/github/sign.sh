@@ -34,6 +34,8 @@ summarize_pending() {
     @html "<pre>countersign approve \(.id) --document \(.from | @sh)</pre>"'
 }
 
+relative() { realpath --canonicalize-missing --no-symlinks --relative-to=. -- "$1"; }
+
 # Copies the listed files, the pending state and the ids of earlier rounds. The rest of the workspace may hold secrets.
 stage_artifact() {
   local path paths
@@ -41,11 +43,41 @@ stage_artifact() {
   mkdir "$scratch/staged"
   for path in "${paths[@]}" "$(jq -r .evidence "$result")"/*.release; do
     [ -e "$path" ] || continue
-    path=$(realpath --no-symlinks --relative-to=. -- "$path")
+    path=$(relative "$path")
     [[ $path != ../* ]] || fail "$path is outside the workspace, so no artifact can carry it: change $SIGN_LIST"
     cp --recursive --dereference --parents -- "$path" "$scratch/staged"
   done
   echo "staged=$scratch/staged" >>"$GITHUB_OUTPUT"
+}
+
+# Adds the artifact's files to the workspace. The job that made them is not trusted, so none may replace a file.
+take_artifact() {
+  local path
+  mv "$RUNNER_TEMP/countersign-artifact" "$scratch/taken"
+  mapfile -d '' taken < <(find "$scratch/taken" -type f -printf '%P\0')
+  for path in "${taken[@]}"; do
+    [[ /$path != */.git/* ]] || fail "the artifact holds $path, which belongs to Git: check the job that asked" 6
+    if [[ -e $path || -L $path ]]; then
+      cmp -s "$scratch/taken/$path" "./$path" || fail "the artifact would replace $path: build into files that the repository lacks" 6
+    else
+      install -D --mode=644 "$scratch/taken/$path" "./$path"
+    fi
+  done
+}
+
+# Fails if the artifact brought more than stage_artifact copies, since a later step might run or publish such a file.
+require_only_listed() {
+  local path pending evidence
+  local -A listed=()
+  while IFS= read -r -d '' path; do
+    listed[$(relative "$path")]=1
+  done < <(jq -j '.files[].file + "\u0000"' "$result")
+  pending=$(relative "$(jq -r .pending "$result")")
+  evidence=$(relative "$(jq -r .evidence "$result")/.release")
+  for path in "${taken[@]}"; do
+    [[ -n ${listed[$path]:-} || $path == "$pending"/* || $path == "${evidence%.release}"*.release ]] ||
+      fail "the artifact holds $path, which $SIGN_LIST does not name: check the job that asked" 6
+  done
 }
 
 verify() {
@@ -70,6 +102,7 @@ case $SIGN_STEP in
 esac
 [ -n "${ACTIONS_ID_TOKEN_REQUEST_URL:-}" ] || fail "this job cannot get a token: add 'id-token: write' to its permissions"
 install_client
+[ "$SIGN_STEP" = ask ] || take_artifact
 
 status=0
 countersign sign "--list=$SIGN_LIST" "--connection=$SIGN_CONNECTION" ${SIGN_NOTE:+"--note=$SIGN_NOTE"} "--valid-for=$SIGN_VALID_FOR" \
@@ -86,6 +119,7 @@ if [ "$SIGN_STEP" = ask ]; then
   stage_artifact
 else
   [ "$status" -eq 0 ] || fail 'the release is still pending: run this job again when people have approved and the devices are up' "$status"
+  require_only_listed
   verify
   summarize 'Signed and verified'
 fi
