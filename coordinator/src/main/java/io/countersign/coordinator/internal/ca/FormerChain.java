@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 public record FormerChain(int slot, Instant replaced, KeyChain chain) {
 
-  private static final int SLOTS = 8;
+  private static final int SLOTS = 64;
   private static final String ENTRY = "formerchain";
 
   /** Returns a key's former chains, the last replaced first. */
@@ -55,7 +55,10 @@ public record FormerChain(int slot, Instant replaced, KeyChain chain) {
         new CaEntry(CaEntry.NO_REQUEST, Octets.of(stored.array())).encode());
   }
 
-  /** A flood of imports overwrites its own chains, and not the one that it replaced first. */
+  /**
+   * Returns a free slot, or else that of the oldest chain. If even that chain is recent, the middle
+   * one gives way, so that a flood of imports leaves both the first and the last that it replaced.
+   */
   private static int nextSlot(List<FormerChain> all, Instant now) {
     if (all.size() < SLOTS) {
       return all.size();
@@ -63,7 +66,7 @@ public record FormerChain(int slot, Instant replaced, KeyChain chain) {
     FormerChain oldest = all.get(SLOTS - 1);
     return (oldest.replaced.plus(AuthorityFacts.REPLACEMENT_NOTICE).isBefore(now)
             ? oldest
-            : all.get(0))
+            : all.get(SLOTS / 2))
         .slot;
   }
 

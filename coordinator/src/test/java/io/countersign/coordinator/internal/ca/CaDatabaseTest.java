@@ -256,10 +256,22 @@ class CaDatabaseTest {
     KeyChain genuine = new KeyChain(List.of(signRoot()));
     database.replaceChain(KEY, genuine);
     assertThat(database.formerChains(KEY)).isEmpty();
-    for (int length = 1; length <= 20; length++) {
+    for (int length = 1; length <= 70; length++) {
       database.replaceChain(KEY, new KeyChain(List.of(Octets.of(new byte[length]))));
     }
     open();
-    assertThat(database.formerChains(KEY)).map(FormerChain::chain).hasSize(8).endsWith(genuine);
+    assertThat(database.formerChains(KEY)).map(FormerChain::chain).hasSize(64).endsWith(genuine);
+  }
+
+  @Test
+  void theLastChainsAreKeptHoweverManyAreRecent() throws IOException {
+    for (int length = 1; length <= 70; length++) {
+      database.replaceChain(KEY, new KeyChain(List.of(Octets.of(new byte[length]))));
+      if (length > 2) {
+        assertThat(database.formerChains(KEY))
+            .map(FormerChain::chain)
+            .contains(new KeyChain(List.of(Octets.of(new byte[length - 2]))));
+      }
+    }
   }
 }

@@ -40,7 +40,7 @@ final class CaChainCommand implements Callable<Integer> {
   @Option(
       names = "--former",
       paramLabel = "N",
-      description = "Print a chain that an import replaced: 1 for the last, up to 8.")
+      description = "Print a chain that an import replaced: 1 for the last, up to 64.")
   private Optional<Integer> former = Optional.empty();
 
   @Override
