@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.request.Mandate;
@@ -68,9 +69,14 @@ record AcmeGate(ApprovalPolicy inner, Validator validator) implements ApprovalPo
   private ApprovalPolicy.Decision withoutLimit(VerifiedRequest request) {
     ApprovalPolicy.Decision decision = inner.decide(request);
     if (decision instanceof Approve && issues(request) && mustValidate(request)) {
+      String key = request.signed().request().key();
       return new Refuse(
-          "this machine is a validator's, and the key lacks the limit acme: set it with 'countersign key limits %s --acme server', or host the machine on a node that does not validate"
-              .formatted(request.signed().request().key()),
+          "this machine counts as a validator, and the key lacks the limit acme: set it with 'countersign key limits %s --acme server', or %s"
+              .formatted(
+                  key,
+                  request.ring().hadAcmeLimit(key)
+                      ? "let people approve for this former ACME key"
+                      : "use another machine, on a node that does not validate"),
           /* permanent= */ false);
     }
     return decision;
@@ -95,22 +101,33 @@ record AcmeGate(ApprovalPolicy inner, Validator validator) implements ApprovalPo
         .anyMatch(Set.of(RequestKind.X509, RequestKind.CRL, RequestKind.GRANT)::contains);
   }
 
-  /** A trial ring's machines, which approve changes of the ring too, also serve its other CAs. */
+  /** Returns true if the machine counts as a validator of the request's key. */
   private boolean mustValidate(VerifiedRequest request) {
+    Ring ring = request.ring();
+    String key = request.signed().request().key();
+    if (ring.hadAcmeLimit(key) || VALIDATING.matcher(request.agent().name()).matches()) {
+      return true;
+    }
+    return validator.isSetUp()
+        && (key.equals(TRIAL_KEY)
+            || (Feature.DEDICATED_VALIDATORS.in(ring.formatVersion()) && !administers(request)));
+  }
+
+  /**
+   * Returns true if the machine approves changes, as a trial ring's do, which serve all its CAs.
+   */
+  private static boolean administers(VerifiedRequest request) {
     Ring.Agent agent = request.agent();
-    boolean administers =
-        request.ring().agentsOf(agent.device(), RingRecord.SWA).stream()
-                .anyMatch(one -> one.name().equals(agent.name()))
-            && request
-                .ring()
-                .policy()
-                .machine(agent.name())
-                .map(
-                    machine ->
-                        machine.rules().stream().anyMatch(rule -> rule.allowsKey(RingRecord.SWA)))
-                .orElse(true);
-    return (!administers || request.signed().request().key().equals(TRIAL_KEY))
-        && (VALIDATING.matcher(agent.name()).matches() || validator.isSetUp());
+    return request.ring().agentsOf(agent.device(), RingRecord.SWA).stream()
+            .anyMatch(one -> one.name().equals(agent.name()))
+        && request
+            .ring()
+            .policy()
+            .machine(agent.name())
+            .map(
+                machine ->
+                    machine.rules().stream().anyMatch(rule -> rule.allowsKey(RingRecord.SWA)))
+            .orElse(true);
   }
 
   private Optional<String> objection(VerifiedRequest verified) {

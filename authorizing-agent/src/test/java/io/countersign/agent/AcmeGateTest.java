@@ -20,6 +20,7 @@ import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -46,12 +47,13 @@ class AcmeGateTest {
   private final Ring ring = RING.freshRing();
 
   AcmeGateTest() {
-    TestPurposes.revise(RING, ring, false, "document", "x509", "crl");
+    TestPurposes.revise(RING, ring, false, "x509", "crl");
     approveFor("main");
   }
 
   @Test
   void approvesNothingThatYieldsACertificateOrCrl() {
+    new TestPeople(RING).upgrade(ring, 6);
     for (String purpose : List.of("x509", "crl", "grant")) {
       assertThat(decide(AgentPolicy.AUTO, SET_UP, purpose))
           .as(purpose)
@@ -63,12 +65,38 @@ class AcmeGateTest {
 
   @Test
   void leavesOtherWorkAndOtherApproversAlone() {
+    new TestPeople(RING).upgrade(ring, 6);
     assertThat(decide(AgentPolicy.AUTO, SET_UP, "document")).isEqualTo(new Approve());
     assertThat(decide(AgentPolicy.AUTO, SET_UP, "admin")).isEqualTo(new Approve());
     assertThat(decide(AgentPolicy.AUTO, Validator.NONE, "x509")).isEqualTo(new Approve());
     assertThat(decide(request -> new Defer(), SET_UP, "x509")).isEqualTo(new Defer());
     approveFor("main", "swa");
     assertThat(decide(AgentPolicy.AUTO, SET_UP, "x509")).isEqualTo(new Approve());
+  }
+
+  @Test
+  void servesOtherAuthoritiesInAnOlderRing() {
+    new TestPeople(RING).upgrade(ring, 5);
+    assertThat(decide(AgentPolicy.AUTO, SET_UP, "x509")).isEqualTo(new Approve());
+  }
+
+  @Test
+  void refusesForAKeyThatOnceHadTheLimit() {
+    new TestPeople(RING).upgrade(ring, 5);
+    limit(
+        List.of("dns:example.org", "url:http://ca.example.org"),
+        Map.of("acme", 1, "max-lifetime", 86_400, "max-crl-validity", 86_400));
+    limit(List.of(), Map.of());
+    assertThat(decide(AgentPolicy.AUTO, SET_UP, "x509")).isInstanceOf(Refuse.class);
+    approveFor("main", "swa");
+    assertThat(decide(AgentPolicy.AUTO, Validator.NONE, "x509"))
+        .isInstanceOfSatisfying(
+            Refuse.class, refusal -> assertThat(refusal.reason()).contains("former ACME key"));
+  }
+
+  private void limit(List<String> permitted, Map<String, Integer> bounds) {
+    AccessPolicy.Limits limits = new AccessPolicy.Limits("main", permitted, List.of(), bounds);
+    new TestPeople(RING).take(ring, RingChange.of(ring).policy(policy -> policy.with(limits)));
   }
 
   private void approveFor(String... keys) {

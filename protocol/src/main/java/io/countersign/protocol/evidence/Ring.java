@@ -382,6 +382,14 @@ public final class Ring {
     return view().past.keyOwners().containsKey(Octets.of(card.getModulus().toByteArray()));
   }
 
+  /**
+   * Returns true if an earlier record gave a key the limit {@code acme}. A ring that was decoded
+   * from a {@link RingState} knows only the records from that state on.
+   */
+  public boolean hadAcmeLimit(String key) {
+    return view().past.formerAcmeKeys().contains(key);
+  }
+
   public Collection<Party> parties() {
     return List.copyOf(peers.byName().values());
   }

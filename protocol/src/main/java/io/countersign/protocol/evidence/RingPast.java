@@ -3,6 +3,7 @@ package io.countersign.protocol.evidence;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Overlay;
+import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -27,6 +28,8 @@ import java.util.stream.Stream;
  * @param keysReshared by modulus, the time of the latest record that reshared each key
  * @param offsetsFrom by modulus, the lowest epoch number that {@link KeyEpochs#usesOffsets}
  * @param formerEpochs the keys as they were when each epoch ended, oldest first
+ * @param formerAcmeKeys the keys with the limit {@code acme} in an earlier record. {@link
+ *     RingState} omits them, because its bytes are pinned.
  */
 record RingPast(
     List<Ring.Party> formerParties,
@@ -35,7 +38,8 @@ record RingPast(
     Map<BigInteger, Long> keysAdded,
     Map<BigInteger, Long> keysReshared,
     Map<BigInteger, Integer> offsetsFrom,
-    List<Ring.KeySet> formerEpochs) {
+    List<Ring.KeySet> formerEpochs,
+    Set<String> formerAcmeKeys) {
 
   /** Returns the past up to and including a record. */
   static RingPast of(Optional<RingView> before, RingView now) {
@@ -69,7 +73,8 @@ record RingPast(
             keysAdded(before, now),
             before.map(last -> last.past.keysReshared()).orElse(Map.of()),
             before.map(last -> last.past.offsetsFrom()).orElse(Map.of()),
-            before.map(last -> last.past.formerEpochs()).orElse(List.of()));
+            before.map(last -> last.past.formerEpochs()).orElse(List.of()),
+            before.map(RingPast::acmeKeys).orElse(Set.of()));
     for (Ring.KeySet was : before.map(last -> last.keys.values()).orElse(List.of())) {
       Ring.KeySet is = now.keys.getOrDefault(was.name(), was);
       if (KeyEpochs.isLater(was, is)) {
@@ -97,7 +102,17 @@ record RingPast(
       offsets.putIfAbsent(epoch.modulus(), KeyEpochs.epoch(epoch) + 1);
     }
     List<Ring.KeySet> ended = Stream.concat(formerEpochs.stream(), Stream.of(epoch)).toList();
-    return new RingPast(formerParties, keyOwners, setApart, keysAdded, reshared, offsets, ended);
+    return new RingPast(
+        formerParties, keyOwners, setApart, keysAdded, reshared, offsets, ended, formerAcmeKeys);
+  }
+
+  private static Set<String> acmeKeys(RingView view) {
+    Set<String> known = view.past.formerAcmeKeys();
+    Set<String> keys = new HashSet<>(known);
+    view.policy.limits().stream()
+        .filter(limits -> Bound.ACME.in(limits).isPresent())
+        .forEach(limits -> keys.add(limits.name()));
+    return keys.size() == known.size() ? known : keys;
   }
 
   private static Map<BigInteger, Long> keysAdded(Optional<RingView> before, RingView now) {

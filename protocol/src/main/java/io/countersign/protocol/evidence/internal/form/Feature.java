@@ -73,6 +73,9 @@ public enum Feature {
   /** An approval states what its approver saw. */
   SEEN_STATEMENTS(6),
 
+  /** The machines on a validator's node serve no CA key without the limit acme. */
+  DEDICATED_VALIDATORS(6),
+
   /** A key's limits can name a group of formats, and demand comparison. */
   KEY_FORMATS(6);
 
