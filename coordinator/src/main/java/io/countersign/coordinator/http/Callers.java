@@ -43,12 +43,16 @@ final class Callers {
     stored.ifPresent(uses -> uses.note(name));
   }
 
-  /** Notes the state that a service reports; an earlier release reports none. */
+  /** Notes the state that a crypto service reports. Older versions of Countersign send none. */
   void reported(String service, String state) {
     states.put(service, state.matches("[a-z-]{1,20}") ? state : "");
   }
 
-  /** Returns the last calls, and the services' states. A coordinator does not ask its standbys. */
+  /**
+   * Returns signs of life: each caller's state and the time since its last call. Only crypto
+   * services report a state. The others are {@code UNASKED}, including standby coordinators,
+   * because this coordinator does not probe whether they are running.
+   */
   Signs signs(Ring ring) {
     List<Sign> used =
         Stream.concat(

@@ -13,7 +13,9 @@ import java.util.function.Supplier;
 
 /**
  * Checks a submission's {@code ifRecord} and {@code ifGrants}. They let a client skip fetching
- * records or grants first: the submission is refused if the client's view is outdated.
+ * records or grants first: the submission is refused if the client's view is outdated. A record is
+ * one version of the ring's configuration. A grant is an approval in advance for a number of
+ * signatures. A mandate is a grant or a batch; here it is the grant that the client chose.
  */
 record Preconditions(RecordRoutes records, MandateCalls mandates) {
   /**
@@ -64,7 +66,7 @@ record Preconditions(RecordRoutes records, MandateCalls mandates) {
 
   /**
    * Runs {@code next} only if this use of a grant is already open or signed. A client whose answer
-   * was lost must not repeat the use under another grant (I6).
+   * was lost would otherwise submit again under another grant, and have one document signed twice.
    */
   private <T> CompletionStage<T> ifAccepted(SignedRequest use, Supplier<CompletionStage<T>> next) {
     return mandates

@@ -18,14 +18,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the batches of a release for an approver of any of them. The release's id is a hash over
- * all batches, so an approver needs the requests for other keys too, but not their lists.
+ * Finds the batches of a release for an approver of any of them. A release is a set of files that
+ * are approved together, with one batch request for each key. Its id is a hash over all batches, so
+ * an approver needs the signed requests for other keys too. The batches' lists of files are not
+ * needed for that check, and are not returned.
  */
 record ReleaseLookup(Asker asker) {
-  /** The oldest claims are kept, so that later ones cannot displace a release's own batches. */
+  /**
+   * The most claims returned for one release. A claim is a request whose name says that it belongs
+   * to the release; the approver verifies that. The oldest are kept, so that later requests cannot
+   * displace the release's own batches.
+   */
   private static final int MOST_CLAIMS = 2 * ReleasePart.MAX_PARTS;
 
   /**
+   * Returns the signed requests of a batch's release, and of the release that it follows if the
+   * caller may see that one.
+   *
    * @param id the id of a batch, or a unique prefix
    * @param inbox the requests that the caller may see
    */

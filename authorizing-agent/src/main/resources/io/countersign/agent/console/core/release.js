@@ -1,4 +1,5 @@
-// A release has one batch for each key. Its id, in each batch's signed name, is a hash over all of them, as in ReleasePart.java.
+// A release is a set of files that are approved together, with one batch request for each key.
+// Its id, in each batch's signed name, is a hash over all of them, as in ReleasePart.java.
 import { hex, sha256, utf8 } from './bytes.js';
 import { CheckFailed, check } from './errors.js';
 

@@ -1,4 +1,5 @@
-// Lists the entries of a batch or release, and compares them with the approver's files. No entry is ever left out of the list.
+// Lists the entries of batches, and compares each with the approver's own copy of the file. A batch is one request for several
+// documents, its entries. The list omits none, because one approval covers them all.
 import { compareCopy, isNamedAfter } from '../core/copy.js';
 import { bytesOf } from '../core/fields.js';
 import { FORMATS } from '../core/formats.js';
@@ -25,13 +26,17 @@ const MARKS = { matches: ['Matches your copy', 'ok'], unknown: ['Cannot be compa
 /** @param {Row} row */
 const matches = ({ finding }) => finding?.verdict === 'matches';
 
-/** Returns true if the copy is the signed bytes themselves, which may be a key's revocation or the like. @param {Row} row */
+/**
+ * Returns true if the matching copy is itself the bytes to be signed. Such a row is unfolded despite the match, because a file
+ * with a harmless name could hold, say, an OpenPGP revocation of the signing key, which the signature would make valid.
+ * @param {Row} row
+ */
 const isLiteral = ({ finding }) => finding?.verdict === 'matches' && (FORMATS[finding.format]?.group === 'raw' || 'attributes' in finding.parameters);
 
 /** @param {Row[]} rows */
 const names = (rows) => safeText(rows.map(({ entry }) => fileOf(entry).name).join(', '));
 
-/** Gives the verdict, with its reason or with the values that the requester chose. @param {Row} row */
+/** Returns the badge for a row's comparison, with its reason or with the values that the requester chose. @param {Row} row */
 function markOf({ entry, finding }) {
   if (!finding) return badge('Not compared');
   const verdict = badge(...MARKS[finding.verdict]);
@@ -42,7 +47,10 @@ function markOf({ entry, finding }) {
     h('span', { class: 'says muted small' }, safeText([format, ...chosen.map((pair) => pair.join(' '))].join(' · ')))];
 }
 
-/** @param {Wanted} entry @param {number} slot @param {(full: boolean) => Promise<Review>} describe @param {() => void} onShown */
+/**
+ * Builds the row of the entry at position `slot`. Unfolding the row fetches a description of its content.
+ * @param {Wanted} entry @param {number} slot @param {(full: boolean) => Promise<Review>} describe @param {() => void} onShown
+ */
 function rowOf(entry, slot, describe, onShown) {
   const { purpose, size, alg, digest, content } = entry;
   const file = fileOf(entry);
@@ -68,7 +76,8 @@ function rowOf(entry, slot, describe, onShown) {
 }
 
 /**
- * Keeps the best finding among the files of an entry's name. A matching short text is shown, since the entry may hold only its hash.
+ * Compares an entry with each chosen file of its name, and stores the best result in the row.
+ * A matching short text is shown, since the entry may hold only its hash.
  * @param {Row} row @param {File[]} files @param {import('../core/digest.js').Watch} watch
  */
 async function compareRow(row, files, watch) {
@@ -82,7 +91,10 @@ async function compareRow(row, files, watch) {
   fill(row.text, text && preview(text));
 }
 
-/** Passes an entry only if it matches, or if no file has its name and all of it is shown. @param {string} id @param {Row[]} rows @returns {Result} */
+/**
+ * Returns the result for all rows. An entry passes only if it matches, or if no file has its name and its whole content is shown.
+ * @param {string} id @param {Row[]} rows @returns {Result}
+ */
 function resultOf(id, rows) {
   const [same, other, open, without] = ['matches', 'differs', 'unknown', undefined].map((verdict) => rows.filter(({ finding }) => finding?.verdict === verdict));
   if (other.length) return { match: 'differs', message: notice('bad', 'Not all copies match', 'These differ: ', names(other)) };
@@ -97,6 +109,7 @@ function resultOf(id, rows) {
 }
 
 /**
+ * Returns the list, with functions that compare files with it and discard the results.
  * @param {string} id
  * @param {{title?: string, entries: Wanted[], describe: (slot: number, full: boolean) => Promise<Review>}[]} batches
  * @param {(result: Result | null) => void} onShown called when a further entry is shown in full, with the result of a finished comparison
@@ -119,7 +132,7 @@ export function batchList(id, batches, onShown) {
     for (const row of [...unmatched.slice(0, UNFOLDED), ...rows.filter(isLiteral)]) row.unfold();
   }
 
-  /** Matches files with entries by name. Several choices add up. @type {Compare} */
+  /** Matches files with entries by name. Results for files chosen earlier are kept. @type {Compare} */
   async function compare(files, { signal, onProgress }) {
     compared = false;
     for (const [slot, row] of rows.entries()) {
@@ -148,7 +161,7 @@ export function batchList(id, batches, onShown) {
       [title && h('h3', { class: 'part' }, title), entries.length ? lists[at] : h('p', { class: 'muted' }, 'The coordinator no longer has the list.')])),
     compare,
     forget,
-    /** Returns the statement for one of the batches. @param {number} at */
+    /** Returns how the approver examined one batch, as a level of core/seen.js. @param {number} at */
     seen: (at) => weakest(groups[at].map((row) => seenOf(row.entry, matches(row), row.shown))),
   };
 }

@@ -1,4 +1,4 @@
-// The sheet of a release: the files of all its batches, one comparison, and one decision.
+// Builds the page on which an approver decides on a release: the files of all its batches, one comparison, and one decision.
 import { CheckFailed } from '../core/errors.js';
 import { keysOf, releaseTitle } from '../core/release.js';
 import { fill, h, safeText } from '../ui/dom.js';

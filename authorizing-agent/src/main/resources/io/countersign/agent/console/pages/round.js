@@ -1,4 +1,4 @@
-// Names the release that a further round follows, and says which lines of a checksum list are files signed there.
+// Shows the previous round, the earlier release that this one follows, and says which lines of a checksum list are files signed there.
 import { checkLists } from '../core/checksums.js';
 import { CallFailed } from '../core/errors.js';
 import { keysOf, releaseTitle } from '../core/release.js';

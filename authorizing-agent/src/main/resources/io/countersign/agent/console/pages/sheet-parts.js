@@ -1,4 +1,5 @@
-// The parts that the sheets of a request and of a release share.
+// Builds the common parts of sheets. A sheet is the page that an approver reads before deciding on a request,
+// or on a release: files for several keys that are approved together.
 import { fromHex } from '../core/bytes.js';
 import { needsCopy } from '../core/copy.js';
 import { spkiOf } from '../core/der.js';
@@ -18,12 +19,12 @@ import { member } from './standing.js';
 /** @import {Match} from './copies.js' */
 /** @import {Review} from './document.js' */
 
-/** Ends a warning that a matching copy settles. */
+/** Matches the warnings that no longer apply once the approver's own copy of the file matches. */
 export const ASKS_FOR_COPY = /: check your own cop(y|ies)$/;
 
 export const back = () => h('a', { class: 'back', href: '#/inbox' }, 'Inbox');
 
-/** Returns the line below the title: the keys, the requester and the earliest end. @param {Opened[]} all */
+/** Returns the line below the title: the keys, the requester and the earliest expiry. @param {Opened[]} all */
 export function askedLine(all) {
   const end = Math.min(...all.map(({ request }) => request.notAfter));
   return [all.length === 1 ? 'Key ' : 'Keys ', h('strong', {}, all.map(({ request }) => request.key).join(', ')),
@@ -37,7 +38,7 @@ export function keyFactsOf(ring, request, described) {
 }
 
 /**
- * Stands in for the sheet. It shows nothing of the request, and offers no decision.
+ * Returns the error page for a request that failed verification. The page shows nothing of the request, and offers no decision.
  * @param {string} id
  * @param {CheckFailed} error
  */
@@ -49,7 +50,7 @@ export function failedCheck(id, error) {
     ])));
 }
 
-/** Takes an open sheet and its dialog away. @param {HTMLElement} page @param {string} id @param {CheckFailed} error */
+/** Closes the dialog, and replaces the sheet with the error page. @param {HTMLElement} page @param {string} id @param {CheckFailed} error */
 export function replaceFailed(page, id, error) {
   document.querySelector('dialog')?.close();
   fill(page, failedCheck(id, error)).querySelector('h1')?.focus();
@@ -77,12 +78,18 @@ export function uncounted(key, seen, needed = 'nothing') {
   return `Key ${key} counts your approval only if ${needed === 'matched' ? 'you have compared each file. First choose your copy' : 'the sheet shows all of the content'}.`;
 }
 
-/** @type {(me: string, others: string[], current: string, id: string) => HTMLElement | false} */
+/**
+ * Returns tabs that choose in whose name to decide: `me`, or one of the `others` for whom `me` may act. False without others.
+ * @type {(me: string, others: string[], current: string, id: string) => HTMLElement | false}
+ */
 export const seats = (me, others, current, id) => others.length > 0 && h('nav', { class: 'tabs', 'aria-label': 'Decide for' }, [me, ...others].map((name) =>
   h('a', { href: `#/request/${id}${name === me ? '' : `/${encodeURIComponent(name)}`}`, 'aria-current': name === current ? 'page' : null },
     name === me ? 'For myself' : ['For ', safeText(name)])));
 
-/** @type {(ring: Ring, opened: Opened) => HTMLElement} */
+/**
+ * Returns the table of the request's signed fields, and of the devices at which this approval counts.
+ * @type {(ring: Ring, opened: Opened) => HTMLElement}
+ */
 export function signedFacts(ring, { id, request, follows }) {
   const linked = ring.policy.requesters.find((each) => each.name === request.requester)?.person;
   const devices = Object.keys(follows);
@@ -98,7 +105,10 @@ export function signedFacts(ring, { id, request, follows }) {
   ]);
 }
 
-/** @type {(ring: Ring, all: Opened[], described: Review | null, further?: string) => HTMLElement} */
+/**
+ * Returns the list of checks that the browser made, and of those that it cannot make. `further` names one more passed check.
+ * @type {(ring: Ring, all: Opened[], described: Review | null, further?: string) => HTMLElement}
+ */
 export function checks(ring, all, described, further) {
   const [{ request, job }] = all;
   const chains = all.flatMap(({ follows }) => Object.entries(follows)).filter(([, names]) => names.length > 0)

@@ -1,4 +1,4 @@
-// The parts of a sheet that follow other people's decisions: the coordinator's claim, refusals and comments.
+// Shows other people's decisions on a request: its progress as the coordinator reports it, refusals and comments.
 import { roleOf } from '../core/delegation.js';
 import { isOwn, serves } from '../core/rights.js';
 import { fill, h, safeText, withoutCodes } from '../ui/dom.js';

@@ -7,8 +7,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The last observed states of the parties that {@code GET /v1/status} leaves out; the JSON of
- * {@code GET /v1/signs}.
+ * Signs of life: the last observed states of the parties that {@code GET /v1/status} leaves out;
+ * the JSON of {@code GET /v1/signs}.
  */
 public record Signs(List<Sign> signs) {
   public static final Signs NONE = new Signs(List.of());

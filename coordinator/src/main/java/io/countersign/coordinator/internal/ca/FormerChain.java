@@ -12,7 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A chain that an import replaced. An import needs no approval, so the CA database keeps these.
+ * A certificate chain that an import replaced. An import needs no approval, so the CA database
+ * keeps these.
  *
  * @param slot its place among the key's entries
  */

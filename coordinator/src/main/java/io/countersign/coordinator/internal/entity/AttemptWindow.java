@@ -8,9 +8,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The number of attempts that may run at once: a congestion window that follows queueing delay.
- * That delay is a reply's time beyond the shortest of its kind, so distance does not count.
- * Requests beyond the window wait at the coordinator, where no deadline runs. Thread-safe.
+ * Limits the number of signing attempts that may run at once: a congestion window that follows
+ * queueing delay. That delay is a reply's time beyond the shortest of its kind, so distance does
+ * not count. Requests beyond the window wait at the coordinator, where no deadline runs.
+ * Thread-safe.
  */
 public final class AttemptWindow {
   /**

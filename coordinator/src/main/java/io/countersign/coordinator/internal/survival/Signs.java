@@ -21,7 +21,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * The evidence of which shares and cards still exist, from which {@link Survival} judges a change.
+ * Collects signs of life: observations of whether each key share and approver's card still exists.
+ * {@link Survival} uses them to judge whether the ring can still sign after a change.
  *
  * @param devices the reports of the devices that answer now, under the current record
  * @param cards gives the state of an approver's card by name
@@ -33,7 +34,7 @@ public record Signs(Map<String, Report> devices, LocksView locks, Function<Strin
 
   private static final String LOST = "lost";
 
-  /** The known state of one share or card. */
+  /** One sign of life: a share or card is known to be lost, is unknown, or was shown to exist. */
   public enum Sign {
     GONE,
     UNKNOWN,
@@ -52,7 +53,8 @@ public record Signs(Map<String, Report> devices, LocksView locks, Function<Strin
   public record Report(List<String> shares, List<String> alarms) {}
 
   /**
-   * Returns what the coordinator knows of the devices, and of the cards that remaining nodes keep.
+   * Returns the coordinator's own observations of the devices, and of the cards on the nodes that
+   * remain after the change.
    */
   public static Signs of(Ring ring, Health health, Configuration after) {
     List<String> remaining =
@@ -80,7 +82,7 @@ public record Signs(Map<String, Report> devices, LocksView locks, Function<Strin
             Sign.GONE);
   }
 
-  /** Returns what the coordinator tells a client of the devices and cards. */
+  /** Returns the observations that a client can take from the coordinator's status. */
   public static Signs of(StatusView status, LocksView locks) {
     Map<String, Report> devices = new HashMap<>();
     for (StatusView.DeviceView device : status.devices()) {

@@ -32,8 +32,8 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The batches of a release, one for each key, bound together as {@link ReleasePart} says. They are
- * stored before any is sent, and they stand or fall together.
+ * Makes and submits the batches of a release, one for each key, bound together as {@link
+ * ReleasePart} says. They are stored before any is sent, and a refusal of one cancels the others.
  */
 public final class ReleaseRequests {
   /** The time spent on one batch before the next is looked at, which may have been refused. */

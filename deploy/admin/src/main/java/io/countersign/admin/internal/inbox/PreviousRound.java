@@ -31,9 +31,10 @@ import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
- * Relates a release to the round that it names as the one before. A requester can state any SHA-256
- * for a file, so a line of a checksum list counts only if the approver's copy has that hash and
- * gives the bytes of a completed batch's entry.
+ * Checks a release's checksum lists against its previous round: the earlier release that it names
+ * as having signed the listed files. A requester can state any SHA-256 for a file, so a line of a
+ * checksum list counts only if the approver's copy has that hash and gives the bytes of a completed
+ * batch's entry.
  */
 final class PreviousRound {
   private static final int LONGEST_LIST_BYTES = 256 * 1024;

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The verified and unsigned approvals of a release. Only the batches on its sheet are ever signed.
+ * Holds one person's approvals of a release's batches, verified but not yet signed. Only the
+ * batches on the sheet, the description that the person reads, are ever signed.
  */
 public final class ReleaseApproval {
   private final List<ReleaseBatches.Part> parts;

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.function.Function;
 
 /**
- * One sheet for the batches of a release: their common origin, each key's list, and then the
- * coordinator's claims.
+ * The description of a release that an approver reads before deciding: the batches' common origin,
+ * each key's files, and then the coordinator's unverified statements.
  *
  * @param batches at least one sheet
  * @param previous from {@link PreviousRound#lines}

@@ -40,7 +40,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The signing of all files of a list as one release. The same call asks, and later collects. */
+/**
+ * Signs all files of a {@link SigningList} as one release. The first call asks for approval; the
+ * same call, repeated later, collects the signatures.
+ */
 public final class ListSigning {
   private static final int RECEIPT_BYTES = 256;
 

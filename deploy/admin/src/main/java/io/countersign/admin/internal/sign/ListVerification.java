@@ -27,7 +27,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** The offline check that the results of a list are good, and are exactly one whole release. */
+/**
+ * Verifies offline the signatures made for a {@link SigningList}, and that they form exactly one
+ * whole release.
+ */
 public record ListVerification(ListedFiles files, TrustAnchor ring, Demands demands) {
   /** The verdict on one signature. */
   public record Checked(ListedFiles.Item item, Verification.Result verdict) {}

@@ -27,7 +27,7 @@ import java.util.regex.PatternSyntaxException;
 import java.util.stream.Stream;
 
 /**
- * The files that a list's patterns match, with the places of their results.
+ * The files that the patterns of a {@link SigningList} match, with their output paths.
  *
  * @param byKey in the order of the release's batches and of their entries, on every machine
  */

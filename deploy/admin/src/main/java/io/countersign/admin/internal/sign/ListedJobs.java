@@ -42,7 +42,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The work on each listed file before anybody is asked. Every failure names its rule's line. */
+/**
+ * Prepares each file of a {@link SigningList} for signing, before approvers are asked. Every
+ * failure names the line of the rule that matched the file.
+ */
 final class ListedJobs {
   /** A raw signature's file is enclosed up to this size, so that approvers can read it. */
   private static final int ENCLOSED_BYTES = 8 * 1024;

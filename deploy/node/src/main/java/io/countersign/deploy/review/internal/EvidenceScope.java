@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides which file evidence vouches for. The bytes that a format has the key sign are a file too,
- * with a valid raw signature, but the approvers compared the file that the request names.
+ * Decides which file a signature's evidence (its request and approvals) vouches for. The bytes that
+ * a format has the key sign are a file too, with a valid raw signature, but the approvers compared
+ * the file that the request names.
  */
 public final class EvidenceScope {
   private EvidenceScope() {}

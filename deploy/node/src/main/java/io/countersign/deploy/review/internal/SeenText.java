@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** The words for what approvers state to have seen. */
+/** Describes in words how approvers say that they examined the content. */
 public final class SeenText {
   private SeenText() {}
 
