@@ -9,11 +9,9 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.persistence.typed.javadsl.CommandHandler;
 import akka.persistence.typed.javadsl.EffectBuilder;
 import io.countersign.coordinator.CoordinatorCommand;
-import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -30,7 +28,7 @@ public final class Backlog<M> {
   /** The result that a paused actor waits for. It overtakes the queue, so there must be few. */
   public interface Awaited {}
 
-  /** A command that waits until no other kind does. Such commands keep their own order. */
+  /** A command that others may overtake, as {@link AgeingQueue} says. */
   public interface Deferred {}
 
   /** How many commands of one class may wait from one sender, and what happens to a further one. */
@@ -66,8 +64,8 @@ public final class Backlog<M> {
   private final Class<M> type;
   private final Function<M, Optional<Quota>> quotas;
   private final BooleanSupplier paused;
-  private final Queue<Waiting<M>> queue = new ArrayDeque<>(1);
-  private final Queue<Waiting<M>> deferred = new ArrayDeque<>(1);
+  private final AgeingQueue<Waiting<M>> queue =
+      new AgeingQueue<>(one -> one.command() instanceof Deferred);
   private final Map<Account, Integer> counts = new HashMap<>();
 
   /** False until recovery ends, and while an effect is under way or has failed. */
@@ -106,17 +104,16 @@ public final class Backlog<M> {
   }
 
   private M remove() {
-    Waiting<M> head = queue.isEmpty() ? deferred.remove() : queue.remove();
+    Waiting<M> head = queue.remove();
     head.account()
         .ifPresent(account -> counts.computeIfPresent(account, (same, n) -> n > 1 ? n - 1 : null));
     return head.command();
   }
 
   private void add(M command) {
-    Queue<Waiting<M>> line = command instanceof Deferred ? deferred : queue;
     Optional<Quota> quota = quotas.apply(command);
     if (quota.isEmpty()) {
-      line.add(new Waiting<>(command, Optional.empty()));
+      queue.add(new Waiting<>(command, Optional.empty()));
       return;
     }
     Account account = new Account(quota.get().sender(), command.getClass());
@@ -124,12 +121,12 @@ public final class Backlog<M> {
       quota.get().refuse().run();
     } else {
       counts.merge(account, 1, Integer::sum);
-      line.add(new Waiting<>(command, Optional.of(account)));
+      queue.add(new Waiting<>(command, Optional.of(account)));
     }
   }
 
   private boolean canHandOver() {
-    return idle && !(queue.isEmpty() && deferred.isEmpty()) && !paused.getAsBoolean();
+    return idle && !queue.isEmpty() && !paused.getAsBoolean();
   }
 
   /**
