@@ -19,7 +19,8 @@ import { rehearsalNotice } from './rehearsal.js';
 /** @typedef {import('../core/release.js').Release} Release */
 /**
  * @typedef {{view: RequestView, check: 'none' | 'verified' | 'failed', drawn: string, item: HTMLElement, link: HTMLElement,
- *   signed?: import('../core/request.js').Signed, headline?: string, broken?: string}} Row `broken` is the fault of the release that it claims
+ *   signed?: import('../core/request.js').Signed, headline?: string, broken?: string, kinds?: string[], described?: number}} Row
+ *   `broken` is the fault of the release that it claims, and `kinds` are the notable headlines among its `described` parts
  */
 
 const PAGE = 50;
@@ -28,6 +29,8 @@ const RETRY_MS = 3000;
 const ARRIVAL_SECONDS = 60;
 /** A larger plain document is not fetched for its headline. */
 const LARGEST_DOCUMENT = 16 << 10;
+/** Matches the headline of a batch that holds more than documents, as in Release.java. */
+const NAMES_KINDS = /^Batch: sign \d+ items? \(/;
 const SIGNED_FIELDS = /** @type {const} */ (['name', 'key', 'requester', 'digest', 'size', 'notAfter']);
 
 /** @param {RequestView} view @param {import('../core/request.js').Request} request */
@@ -96,7 +99,25 @@ export async function inboxPage({ session, signal }) {
   const verifyLater = (row) => pause(RETRY_MS, signal).then(() => signal.aborted || watch(row.item));
 
   /** @param {Row} row */
-  const redraw = (row) => drawRow(row, releaseOf(row.view), partsOf(row.view), me, seatOf(row.view));
+  function redraw(row) {
+    const [release, parts] = [releaseOf(row.view), partsOf(row.view)];
+    if (release && row.check === 'verified' && row.described !== parts.length) {
+      row.described = parts.length;
+      describeParts(row, parts);
+    }
+    drawRow(row, release, parts, me, seatOf(row.view));
+  }
+
+  /** Adds the headlines that a release's title would hide, such as a certificate's. @param {Row} row @param {RequestView[]} parts */
+  async function describeParts(row, parts) {
+    for (const { id } of parts.filter((one) => !isOver(one))) {
+      // If the node cannot describe a part, the sheet gives the reason.
+      const headline = await inbox.describe(id)
+        .then(async (asked) => headlineOf(await review(session, asked, (await inbox.fetch(asked)).content))).catch(() => '');
+      if (NAMES_KINDS.test(headline)) row.kinds = [...new Set(row.kinds).add(headline)];
+    }
+    redraw(row);
+  }
 
   /** @param {string} id */
   async function verify(id) {
@@ -212,14 +233,15 @@ function group(title, redraw) {
  */
 function drawRow(row, release, parts, me, seat = me) {
   const { view, check } = row;
-  const drawn = JSON.stringify([parts, check, release?.id, row.broken, Math.floor(Date.now() / 60_000)]);
+  const drawn = JSON.stringify([parts, check, release?.id, row.broken, row.kinds, Math.floor(Date.now() / 60_000)]);
   if (drawn === row.drawn) return;
   row.drawn = drawn;
   const decision = decisionOf(view, me);
   const mark = { none: 'Not verified yet', verified: 'Verified', failed: 'Failed a check' }[check];
   const signed = check === 'verified' && row.signed;
   const name = signed ? fileOf(signed.request).name : plainName(view.name);
-  const headline = release ? `Release: ${releaseTitle(release)}` : signed ? row.headline ?? plainHeadline(signed) : name;
+  const headline = release ? [`Release: ${releaseTitle(release)}`, ...row.kinds ?? []].join('; ')
+    : signed ? row.headline ?? plainHeadline(signed) : name;
   const [principal] = approvedFor(view, me);
   const own = seat !== me ? badge(`For ${seat}`, 'info')
     : principal ? badge(`You approved for ${principal}`, 'ok')

@@ -241,8 +241,9 @@ public record InboxListing(
                         (Entry one) -> !one.summary().decision().equals(RequestSummary.OPEN))
                     .thenComparing(one -> one.summary().name()))
             .orElseThrow();
+    List<Headline> headlines = group.stream().flatMap(one -> one.headline().stream()).toList();
     return releaseOf(lead)
-        .map(release -> lead.summary().line(release))
+        .map(release -> lead.summary().line(release, headlines))
         .orElseGet(
             () ->
                 lead.summary().line(lead.headline()) + (lead.verified() ? "" : " (not verified)"));

@@ -185,10 +185,10 @@ public record RequestSummary(
   }
 
   /** Formats the line for the release that this batch belongs to. */
-  String line(Release release) {
+  String line(Release release, List<Headline> batches) {
     int count = release.parts().size();
     return line(
-        release.headline().text(),
+        Release.withKinds(release.headline().text(), batches.stream().map(Headline::text)),
         count + (count == 1 ? " batch" : " batches"),
         ReleaseSheet.keys(release.keys()));
   }

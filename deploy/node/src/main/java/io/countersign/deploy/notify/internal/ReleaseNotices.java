@@ -125,6 +125,11 @@ final class ReleaseNotices {
     return first
         .notice()
         .ofRelease(
-            Release.headline(first.request()).text() + extent, List.copyOf(people), links, batches);
+            Release.withKinds(
+                Release.headline(first.request()).text() + extent,
+                group.stream().map(one -> one.notice().summary())),
+            List.copyOf(people),
+            links,
+            batches);
   }
 }

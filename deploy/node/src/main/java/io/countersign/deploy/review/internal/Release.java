@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
  */
 public record Release(List<SignedRequest> parts, List<String> warnings) {
   public static final String CHECK = "batch:release";
+
+  /** Matches the headline of a batch that holds more than documents. */
+  private static final Pattern NAMES_KINDS = Pattern.compile("Batch: sign \\d+ items? \\(");
 
   /**
    * Picks the release of a batch from the requests that a coordinator offers.
@@ -114,6 +118,17 @@ public record Release(List<SignedRequest> parts, List<String> warnings) {
 
   public List<String> keys() {
     return parts.stream().map(part -> part.request().key()).distinct().toList();
+  }
+
+  /**
+   * Returns a release's title, followed by those headlines of its batches that name more than
+   * documents. Any batch can call itself a release, which must not hide a certificate.
+   */
+  public static String withKinds(String title, Stream<String> headlines) {
+    return Stream.concat(
+            Stream.of(title),
+            headlines.filter(one -> NAMES_KINDS.matcher(one).lookingAt()).distinct())
+        .collect(Collectors.joining("; "));
   }
 
   public Headline headline() {

@@ -201,6 +201,20 @@ class ApproverNotifierTest {
   }
 
   @Test
+  void aReleaseKeepsTheHeadlineOfABatchOfCertificates() throws Exception {
+    NotifyConfig config = configureMail("none");
+    List<AnnouncedRequest> parts = release("code", "ca");
+    Draft files = notifier.draft(config, parts.get(0), FIRST);
+    Draft other = notifier.draft(config, parts.get(1), FIRST);
+    String headline = "Batch: sign 1 item (Certificate): example.org";
+    Notice notice = other.notice().ofRelease(headline, List.of(), Map.of(), Map.of());
+    Draft certificates = new Draft(other.request(), notice, other.announcement());
+
+    assertThat(ReleaseNotices.joined(List.of(files, certificates)).summary())
+        .isEqualTo("Release: acme/app, tag v2.4; " + headline);
+  }
+
+  @Test
   void theNameOfAReleaseHidesNoRequest() throws Exception {
     NotifyConfig config = configureMail("none");
     List<AnnouncedRequest> parts = release("code", "packages");
