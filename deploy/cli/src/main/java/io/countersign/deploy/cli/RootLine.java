@@ -168,12 +168,22 @@ final class RootLine {
     return DefaultOutput.of(parsed.commandSpec(), words);
   }
 
-  private int runAt(SystemPlace place) throws IOException, InterruptedException {
+  /** Refuses a command whose files root cannot lend, because its arguments do not name them. */
+  void requireLendable() {
+    if (name.matches("sign|verify") && parsed.hasMatchedOption("--list")) {
+      throw new AdminException(
+          AdminException.Reason.LOCAL,
+          "the nodes' user cannot reach a list's files: without sudo, sign as a user who has a requester or as a CI job with --connection FILE, and verify with --ring FILE");
+    }
     if (name.equals("key openpgp gpg")) {
       throw new AdminException(
           AdminException.Reason.LOCAL,
           "the nodes' user cannot reach a tool's files: run the tool as a user who has a requester, or use 'sudo countersign sign --as openpgp'");
     }
+  }
+
+  private int runAt(SystemPlace place) throws IOException, InterruptedException {
+    requireLendable();
     Map<String, Object> before = SiteHome.installed(place.home());
     Set<String> settled = ConcurrentHashMap.newKeySet();
     int exit;

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import java.io.IOException;
@@ -42,6 +43,15 @@ class RootLineTest {
     assertThat(signatures("sign", file, "--as", "openpgp")).containsExactly(file + ".asc");
     assertThat(signatures("sign", file, "-o", "named")).isEmpty();
     assertThat(signatures("sign", "--digest", "ab")).isEmpty();
+  }
+
+  @Test
+  void refusesAListAndNamesTheWayOut() {
+    for (String command : List.of("sign", "verify")) {
+      String[] words = {command, "--list", "signing.conf"};
+      RootLine line = new RootLine(CountersignCommand.commandLine(words).parseArgs(words));
+      assertThatThrownBy(line::requireLendable).hasMessageContaining("--connection");
+    }
   }
 
   private static List<String> signatures(String... words) {
