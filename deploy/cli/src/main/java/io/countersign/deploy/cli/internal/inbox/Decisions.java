@@ -13,6 +13,7 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
+import java.util.List;
 import java.util.Optional;
 
 /** Code that {@code approve}, {@code refuse} and {@code withdraw} share. */
@@ -53,28 +54,43 @@ final class Decisions {
     if (json) {
       Console.json(decision.json());
     } else {
-      decision.batches().forEach(batch -> report(person, batch, act, /* json= */ false));
+      for (Decision batch : decision.batches()) {
+        print(person, batch, act, /* inRelease= */ true);
+      }
     }
     return (decision.isPending() ? ExitCode.PENDING : ExitCode.DONE).code();
   }
 
   /** Prints a decision and the request's new state, and returns the exit code. */
   static int report(Approver person, Decision decision, String act, boolean json) {
-    Sheet sheet = decision.sheet();
     if (json) {
       Console.json(decision.json());
-    } else if (decision.isPending()) {
+    } else {
+      print(person, decision, act, /* inRelease= */ false);
+    }
+    return (decision.isPending() ? ExitCode.PENDING : ExitCode.DONE).code();
+  }
+
+  private static void print(Approver person, Decision decision, String act, boolean inRelease) {
+    Sheet sheet = decision.sheet();
+    if (decision.isPending()) {
       waiting(person, sheet, act, decision.signing());
     } else {
       String behalf = sheet.authority().isPresent() ? " for " + sheet.agent() : "";
       Console.print(
           person.name() + " " + verb(decision, act) + " " + sheet.summary().id() + behalf);
-      if (act.equals(Dissent.REFUSE) && !decision.signing().signed().isEmpty()) {
-        Console.say("your refusal " + sheet.refusing());
-      }
-      Console.say(sheet.summary().outlook());
+      effects(decision, act, inRelease).forEach(Console::say);
     }
-    return (decision.isPending() ? ExitCode.PENDING : ExitCode.DONE).code();
+  }
+
+  /** Returns the lines on what follows from a decision. In a release, each names its key. */
+  static List<String> effects(Decision decision, String act, boolean inRelease) {
+    Sheet sheet = decision.sheet();
+    String prefix = inRelease ? "key " + SafeText.line(sheet.summary().key()) + ": " : "";
+    String outlook = prefix + sheet.summary().outlook();
+    return act.equals(Dissent.REFUSE) && !decision.signing().signed().isEmpty()
+        ? List.of(prefix + "your refusal " + sheet.refusing(), outlook)
+        : List.of(outlook);
   }
 
   private static String verb(Decision decision, String act) {

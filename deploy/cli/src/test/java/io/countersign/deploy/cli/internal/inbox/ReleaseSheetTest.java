@@ -146,6 +146,15 @@ class ReleaseSheetTest {
   }
 
   @Test
+  void namesTheKeyOfEachOutcome() throws Exception {
+    ReleaseDecision decision =
+        prepare(offer(twoBatches()).get(0)).submit(Duration.ofHours(1), "", line -> {});
+
+    assertThat(Decisions.effects(decision.batches().get(0), "approve", /* inRelease= */ true))
+        .containsExactly("key main: it needs more approvals");
+  }
+
+  @Test
   void aWrongFileOrAnEndedBatchStopsAll() throws Exception {
     List<SignedRequest> parts = offer(twoBatches());
     Files.writeString(dist.resolve("b"), "other");
