@@ -76,6 +76,8 @@ dist: ; cp -r $work/built dist
 indexes: ; cd signed && sha256sum *.rpm *.exe *.jar >SHA256SUMS && createrepo_c --quiet .
 publish: ; cp -r signed evidence $work/published
 END
+  # The issuers name the commit, so it is made before they are trusted.
+  cp "$COUNTERSIGN_CONNECTION" "$project/ring.connection"
   must git -C "$project" init
   must git -C "$project" config user.name Test
   must git -C "$project" config user.email test@example.org
@@ -99,8 +101,6 @@ trust_issuers() {
   follow 'Trust one repository' "s,https://token.actions.githubusercontent.com,$github_issuer --oidc-bind-key,"
   must approved member add-requester gitlab --key packages,code,provenance --yes \
     --oidc-issuer "$gitlab_issuer" --oidc-claim project_id=123456 --oidc-claim ref_protected=true
-  cp ring.connection "$project"
-  must git -C "$project" add ring.connection
 }
 
 # take DIRECTORY...: replaces the directories of the same names here.
@@ -157,6 +157,9 @@ on_gitlab() {
   take "$artifacts/sign-ask/dist"
   jq '.countersign[].external_link.url' "$artifacts/sign-ask/countersign-links.json" >asked
   approve_release asked
+  touch "$artifacts/sign-ask/ring.connection"
+  says 1 'ring.connection differs from the commit' gitlab sign-collect
+  rm "$artifacts/sign-ask/ring.connection"
   for job in sign-collect indexes indexes-ask; do must gitlab $job; done
   take "$artifacts/indexes-ask/signed"
   approve_indexes

@@ -46,7 +46,7 @@ spec:
       description: The stage of both jobs.
       default: deploy
     image:
-      description: An image with a JDK of version 17 or later, bash and curl.
+      description: An image with a JDK of version 17 or later, bash, curl and git.
       default: maven:3-eclipse-temurin-21
 ---
 .$[[ inputs.name ]]-countersign:
@@ -67,10 +67,30 @@ spec:
     SIGN_REQUIRE: {value: '$[[ inputs.require ]]', expand: false}
   before_script:
     - |
-      # Installs the pinned client.
+      # Checks the checkout, and installs the pinned client.
       fail() { printf 'countersign: %s\n' "$1" >&2; exit "${2:-1}"; }
       scratch=$(mktemp -d)
       trap 'rm -rf "$scratch"' EXIT
+
+      # Artifacts are unpacked over the checkout, and over .git too. So the commit is hashed again into a new repository.
+      committed() { git -C "$scratch/commit" "$@"; }
+      offered() { GIT_OBJECT_DIRECTORY="$PWD/.git/objects" committed "$@"; }
+      git init --quiet "$scratch/commit" &&
+        offered rev-list --objects "$CI_COMMIT_SHA^{tree}" >"$scratch/objects" &&
+        echo "$CI_COMMIT_SHA" >>"$scratch/objects" &&
+        offered pack-objects --quiet --stdout <"$scratch/objects" | committed index-pack --stdin >/dev/null &&
+        GIT_LFS_SKIP_SMUDGE=1 committed read-tree --reset -u "$CI_COMMIT_SHA" &&
+        committed ls-files -z ':(attr:!filter)' >"$scratch/tracked" ||
+        fail 'the commit could not be read: use an image with git, and the GIT_STRATEGY clone or fetch'
+      for path in "$SIGN_LIST" "$SIGN_CONNECTION"; do
+        [ -f "$scratch/commit/$path" ] || fail "$path is not in the commit, so an artifact could supply it: commit it" 6
+      done
+      while IFS= read -r -d '' path; do
+        # A directory is a submodule.
+        [[ -d $scratch/commit/$path && ! -L $scratch/commit/$path ]] || diff --brief --no-dereference "$scratch/commit/$path" "./$path" >/dev/null ||
+          fail "$path differs from the commit: keep it out of the artifacts of earlier jobs" 6
+      done <"$scratch/tracked"
+
       curl --fail --silent --show-error --location --globoff --retry 3 --output "$scratch/client.zip" --url "$SIGN_CLIENT_URL" ||
         fail 'the client could not be downloaded: check client-url'
       actual=$(sha256sum <"$scratch/client.zip" | cut -c1-64)
