@@ -31,6 +31,7 @@ class PlainLineTest {
       assertThat(PlainLine.parse(List.of(words)).orElseThrow())
           .as(line)
           .usingRecursiveComparison()
+          .ignoringFields("spec") // The parser's own state, which only --list reads.
           .isEqualTo(parsed.subcommand().commandSpec().userObject());
     }
   }
@@ -57,6 +58,7 @@ class PlainLineTest {
             "sign --key --force a",
             "sign a -o b --output c",
             "sign a --wait soon",
+            "sign --list a",
             "sign a --as jar")) {
       assertThat(PlainLine.parse(List.of(line.split(" ", -1)))).as(line).isEmpty();
     }
