@@ -25,7 +25,8 @@
  * as they are and never re-serialized for verification. Unknown header parameters, unknown or
  * duplicate fields and unknown versions are rejected.
  *
- * <p>Kept for compatibility, and not part of the supported API, except for {@link FileSubject}.
+ * <p>Kept for compatibility, and not part of the supported API, except for {@link FileSubject} and
+ * {@link Seen}.
  */
 @NullMarked
 package io.countersign.protocol.evidence;
