@@ -43,4 +43,4 @@ says 0 'compare  *optional' cs key limits strict
 
 finished backup amber --custodians pia,ravi --need 2 -o usb --yes
 with_cards pia ravi
-says 0 'key strict: the share matches' cs backup verify usb/amber-*.backup "${cards[@]}"
+says 0 'key strict: locked by its approvers' cs backup verify usb/amber-*.backup "${cards[@]}"
