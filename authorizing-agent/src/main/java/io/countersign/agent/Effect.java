@@ -28,9 +28,14 @@ sealed interface Effect {
       String comment,
       Optional<Seen> seen)
       implements Effect {
+    /** Asks for an approval that does not state what was seen. */
+    public SignWithCard(Octets request, Approval approval, Optional<String> after, String comment) {
+      this(request, approval, after, comment, Optional.empty());
+    }
+
     /** Asks for an approval without a comment. */
     public SignWithCard(Octets request, Approval approval, Optional<String> after) {
-      this(request, approval, after, "", Optional.empty());
+      this(request, approval, after, "");
     }
 
     /** Asks for an approval of version 1. */
