@@ -6,7 +6,7 @@
 # --list prints the sources that they would read.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
-passed=3f633db46187ca597f4365bd7050953a6b3eb708
+passed=90b976f3c9c11c91c17ff9d22b6774d03a3ad555
 
 has_passed_commit() { git cat-file -e "$passed^{commit}" 2>/dev/null || git fetch --quiet origin "$passed"; }
 files() { git -c core.quotePath=false ls-files --cached --others --exclude-standard -- "$@"; }
