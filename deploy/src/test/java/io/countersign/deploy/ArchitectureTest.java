@@ -261,7 +261,7 @@ class ArchitectureTest {
             evidence.internal.custody evidence.internal.quorum evidence
             internal.record internal.member internal.licence internal.link
             internal.unlock internal.unwrap internal.backup internal.rehearsal internal.subject
-            wire guard reshare.internal internal.policy
+            wire guard reshare.internal internal.policy internal.pause
             internal.node offline ceremony.internal ceremony
             """);
     // Released types, such as Ring and Plan, call these packages and are their arguments. They

@@ -101,8 +101,8 @@ public final class OwnStatements {
         && ((ASN1String) value).getString().codePoints().noneMatch(Name::isControl);
   }
 
-  /** An Ed25519 key signs the hash of the packets, which the subject holds. */
-  private static Optional<Octets> packets(SigningRequest request, Octets content) {
+  /** Returns the hashed packets. An Ed25519 key signs their hash, and the subject holds them. */
+  public static Optional<Octets> packets(SigningRequest request, Octets content) {
     if (KeyType.of(request.algorithm()).signsDigest()) {
       return Optional.of(content);
     }

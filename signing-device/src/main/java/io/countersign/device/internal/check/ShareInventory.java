@@ -81,6 +81,11 @@ public interface ShareInventory {
   /** Ties those nonces to the votes of a release, and refuses any other votes from then on. */
   default void bind(Octets request, HeaderHash header, List<DeviceProtocol.Vote> votes) {}
 
+  /** Returns the person, time and reason, if the site's operator has paused this device. */
+  default Optional<String> localPause() {
+    return Optional.empty();
+  }
+
   /** Returns the id of the restore that brought the shares back from a backup, if there was one. */
   default Optional<String> restoreId() {
     return Optional.empty();

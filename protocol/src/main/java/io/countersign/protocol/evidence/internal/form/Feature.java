@@ -77,7 +77,9 @@ public enum Feature {
   DEDICATED_VALIDATORS(6),
 
   /** A key's limits can name a group of formats, and demand comparison. */
-  KEY_FORMATS(6);
+  KEY_FORMATS(6),
+  /** One person pauses signing, and a quorum resumes it. */
+  PAUSES(6);
 
   private final int version;
 

@@ -91,7 +91,8 @@ public final class Remarks {
     }
   }
 
-  private static void requireText(String check, String what, String text) {
+  /** Checks a line of text in a signed object. */
+  public static void requireText(String check, String what, String text) {
     Optional<String> defect = defect(text);
     if (defect.isPresent()) {
       throw new EvidenceException(check, "the " + what + " " + defect.get());

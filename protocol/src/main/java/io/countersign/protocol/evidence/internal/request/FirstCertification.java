@@ -126,6 +126,11 @@ public final class FirstCertification {
     return hash("SHA-1", Octets.ofHex(hashed(material(key), (int) created.getEpochSecond())));
   }
 
+  /** Returns a key's packet as signatures hash it, with this date in epoch seconds. */
+  public static Octets hashedKey(PublicKey key, int created) {
+    return Octets.ofHex(hashed(material(key), created));
+  }
+
   private static String hashed(String material, int created) {
     return "99%04x04%08x%s".formatted(5 + material.length() / 2, created, material);
   }
