@@ -63,6 +63,15 @@ class HelpTest {
   }
 
   @Test
+  void suggestionsLookInsideGroupsKnowUsualWordsAndDestroyNothing() throws Exception {
+    assertThat(process(1, "key", "rotate", "main"))
+        .contains("countersign key refresh")
+        .doesNotContain("delete");
+    assertThat(process(1, "key", "delet")).doesNotContain("Did you mean");
+    assertThat(process(1, "revoke", "bo")).contains("countersign member revoke");
+  }
+
+  @Test
   void bashCompletesASubcommand() throws Exception {
     Path script =
         Files.writeString(directory.resolve("completion"), process(0, "completion", "bash"));

@@ -64,8 +64,7 @@ public final class FailureHandler
       if (!unknown.isUnknownOption() && !command.getSubcommands().isEmpty()) {
         String typed = unknown.getUnmatched().get(0);
         message = "unknown command '" + typed + "'";
-        List<String> anagrams = anagrams(typed, command);
-        suggestions = anagrams.isEmpty() ? suggestions : anagrams;
+        suggestions = Suggestions.of(typed, command);
       }
     }
     int exit = report(message, ExitCode.LOCAL, json(Arrays.asList(arguments)));
@@ -74,14 +73,6 @@ public final class FailureHandler
     }
     Console.say("Try: " + command.getCommandSpec().qualifiedName() + " --help");
     return exit;
-  }
-
-  /** Finds the commands that differ only by swapped letters, which picocli's suggestions miss. */
-  private static List<String> anagrams(String typed, CommandLine parent) {
-    int[] letters = typed.chars().sorted().toArray();
-    return parent.getSubcommands().keySet().stream()
-        .filter(name -> Arrays.equals(name.chars().sorted().toArray(), letters))
-        .toList();
   }
 
   /** Prints the message, also as JSON on standard output if that was requested. */
