@@ -30,4 +30,4 @@ rebuilders_at_sites
 require_followed
 units_are_apart fra
 doctor_sees_an_open_unit fra fra-pulse
-until_true 300 is_good_or_pause
+until_true 300 only_the_rebuild_needs_a_step

@@ -28,3 +28,9 @@ rebuilders_at_sites() {
   follow 'countersign verify'
   stage "a package is signed once two sites have built it, though the third builder was tampered with"
 }
+
+# The tampered builder stays a finding for a day.
+only_the_rebuild_needs_a_step() {
+  on user@ada 'countersign status --format json 2>/dev/null' |
+    jq -e '[.findings[] | select(.state != "advice") | .cause] == ["rebuild-differs"]' >/dev/null || ! sleep 5
+}

@@ -11,6 +11,8 @@ says 0 'batch' cs verify c.bin c.bin.sig --evidence c.bin.evidence
 grant=$(cs request grant --count 2 --valid 1h 2>said)
 must cs sign one.txt --grant "$grant" --evidence
 says 0 'grant' cs verify one.txt one.txt.sig --evidence one.txt.evidence
+says 0 'may sign unseen documents with key main, 1 of 2 used' cs status
+says 0 'did not see this document' cs request list --state signed --text "$grant"
 must cs sign --grant two.txt
 verifies two.txt
 says 3 'used up, 2 of 2' cs sign three.txt --grant "$grant"

@@ -34,6 +34,8 @@ says 14 'somebody refused' "${verify[@]}" --require refusals=0
 says 14 'rebuilt for amber, basalt' "${verify[@]}" --require rebuilder=cobalt
 for site in amber basalt; do eventually grep -q agent:build-differs "$nodes/agents-$site"/log/log-*.jsonl; done
 soon 5 differs "${altered[@]}" --wait 1
+has said 'cannot be signed: a file differs'
+says 0 'a file differs from the build for' cs status
 
 # Its second request has another name than the file.
 must cs sign dist/widget-1-*.rpm --as minisign --key ed --wait "$limit"

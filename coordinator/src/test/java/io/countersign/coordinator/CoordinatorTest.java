@@ -2,14 +2,22 @@ package io.countersign.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.coordinator.internal.assessment.BuildDifference;
+import io.countersign.coordinator.internal.notice.AnnouncedRefusal;
+import io.countersign.coordinator.internal.notice.AnnouncedRequest;
+import io.countersign.coordinator.internal.notice.Announcement;
+import io.countersign.coordinator.internal.notice.ApprovalListener;
+import io.countersign.coordinator.internal.request.OversightViews;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
+import io.countersign.protocol.wire.Refusal;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -19,8 +27,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -224,6 +236,51 @@ class CoordinatorTest {
     assertThat(view.state()).isEqualTo("collecting");
     assertThat(view.canSucceed()).isFalse();
     assertThat(view.missing()).matches("people 5 of 6 \\(needs: agent-[123]-1\\)");
+  }
+
+  @Test
+  void aDifferingBuildIsNotifiedAndOutlastsItsRequest() throws InterruptedException {
+    BlockingQueue<String> told = new LinkedBlockingQueue<>();
+    net.notified =
+        new ApprovalListener() {
+          @Override
+          public void waiting(AnnouncedRequest request, Announcement announcement) {}
+
+          @Override
+          public void refused(
+              AnnouncedRequest request, AnnouncedRefusal refusal, Set<String> people) {
+            told.add(refusal.by());
+          }
+
+          @Override
+          public void ended(AnnouncedRequest request, String state, String reason) {}
+        };
+    restartWithout(PatientLimits.DEFAULT);
+    Refusal differs =
+        Refusal.of(
+            Refusal.Code.NOT_AUTHORIZED,
+            Rebuilders.DIFFERS,
+            BuildDifference.reason("app.deb", "it is longer"));
+    for (int i = 1; i <= 3; i++) {
+      net.agents.get("agents-" + i).declineForNow("agent-" + i + "-1", differs);
+    }
+
+    Octets id = submit("parallel");
+
+    List<String> names = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      names.add(told.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
+    }
+    assertThat(names).containsExactlyInAnyOrder("agent-1-1", "agent-2-1", "agent-3-1");
+    coordinator
+        .system()
+        .tell(
+            new CoordinatorCommand.Cancel(
+                id, TestRing.REQUESTER, coordinator.system().ignoreRef()));
+    RequestView ended = awaitView(id, RequestView::over);
+    assertThat(OversightViews.of(List.of(ended), RING.ring(), "").differences())
+        .flatMap(BuildDifference::devices)
+        .containsExactly("device-1", "device-2", "device-3");
   }
 
   @Test

@@ -18,6 +18,8 @@ public final class FakeAgents {
   private final TestRing ring;
   private final String node;
   private final Map<String, Boolean> declining = new HashMap<>();
+  private volatile Refusal refusal =
+      Refusal.of(Refusal.Code.NOT_AUTHORIZED, "agent:refused", "says no");
   private volatile boolean silent;
   private volatile boolean people;
 
@@ -32,6 +34,11 @@ public final class FakeAgents {
 
   public void decline(String agent, boolean lasting) {
     declining.put(agent, lasting);
+  }
+
+  void declineForNow(String agent, Refusal why) {
+    refusal = why;
+    decline(agent, false);
   }
 
   void silenceAll(boolean value) {
@@ -68,12 +75,7 @@ public final class FakeAgents {
     Boolean lasting = declining.get(ask.agent());
     if (lasting != null) {
       return List.of(
-          new AgentProtocol.Declined(
-              ask.request(),
-              ask.agent(),
-              ask.device(),
-              lasting,
-              Refusal.of(Refusal.Code.NOT_AUTHORIZED, "agent:refused", "says no")));
+          new AgentProtocol.Declined(ask.request(), ask.agent(), ask.device(), lasting, refusal));
     }
     return List.of(approval(ask));
   }

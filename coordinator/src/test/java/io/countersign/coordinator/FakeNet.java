@@ -1,6 +1,7 @@
 package io.countersign.coordinator;
 
 import akka.actor.typed.ActorRef;
+import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.wire.AgentProtocol;
@@ -31,6 +32,10 @@ import org.jspecify.annotations.Nullable;
 public final class FakeNet implements Outbox, AutoCloseable {
   final Parties<FakeDevice> devices = new Parties<>();
   final Parties<FakeAgents> agents = new Parties<>();
+
+  /** Stands for the people who are notified. Set it before the coordinator starts. */
+  volatile ApprovalListener notified = ApprovalListener.NONE;
+
   private final Parties<EnvelopeOpener> openers = new Parties<>();
   private final Parties<EnvelopeSealer> sealers = new Parties<>();
   private final Map<String, Duration> delays = new ConcurrentHashMap<>();

@@ -168,7 +168,8 @@ public final class TestCoordinator implements AutoCloseable {
                             opened,
                             limits,
                             records,
-                            standbys))),
+                            standbys),
+                        net.notified)),
             "coordinator",
             ActorSystemSetup.create(BootstrapSetup.create(config), new JournalSetup(disk)));
     net.connect(system);

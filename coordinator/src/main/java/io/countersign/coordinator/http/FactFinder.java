@@ -4,6 +4,7 @@ import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts;
@@ -12,11 +13,13 @@ import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.IssuerFindings;
 import io.countersign.coordinator.internal.assessment.Observed;
 import io.countersign.coordinator.internal.assessment.OpenPgpKeys;
+import io.countersign.coordinator.internal.assessment.Oversight;
 import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.ca.AuthoritySurvey;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.health.DatabaseWatch;
+import io.countersign.coordinator.internal.request.OversightViews;
 import io.countersign.coordinator.internal.retention.ArchiveWatch;
 import io.countersign.coordinator.internal.retention.ArchivingView;
 import io.countersign.coordinator.internal.status.IssuerWatch;
@@ -58,6 +61,8 @@ final class FactFinder {
       new LastKnown<>("OpenPGP certificates", OpenPgpKeys.NONE);
   private final LastKnown<LocksView> lastLocks = new LastKnown<>("locks", new LocksView(List.of()));
   private final Map<String, LastKnown<List<TokenView>>> lastTokens = new ConcurrentHashMap<>();
+  private final LastKnown<List<RequestView>> lastRequests =
+      new LastKnown<>("grants and rebuilds", List.of());
   private final AtomicReference<AuthorityFacts> lastAuthorities =
       new AtomicReference<>(AuthorityFacts.NONE);
 
@@ -77,6 +82,7 @@ final class FactFinder {
         List.of(),
         Optional.empty(),
         Map.of(),
+        Oversight.NONE,
         new ConcurrentSkipListSet<>());
   }
 
@@ -108,7 +114,8 @@ final class FactFinder {
         lastReceipts.read(unread, new ReceiptRoutes(CaService.get(asker.system()), ring).texts());
     CompletableFuture<Map<String, String>> builds =
         lastBuilds.read(unread, asker.ask(CoordinatorCommand.GetBuilds::new));
-    return CompletableFuture.allOf(builds, orders, promised, own, receipts, openPgp)
+    CompletableFuture<List<RequestView>> requests = lastRequests.read(unread, requests());
+    return CompletableFuture.allOf(builds, requests, orders, promised, own, receipts, openPgp)
         .thenCompose(
             done ->
                 with(
@@ -118,6 +125,7 @@ final class FactFinder {
                     own.join(),
                     Optional.of(signs()),
                     builds.join(),
+                    OversightViews.of(requests.join(), ring, requester),
                     unread))
         .thenCombine(authorities, (facts, found) -> facts.with(found, issuers))
         .thenCombine(receipts, (facts, texts) -> facts.with(CopyReceipts.NONE.with(ring, texts)));
@@ -130,6 +138,7 @@ final class FactFinder {
       List<TokenView> own,
       Optional<Signs> signs,
       Map<String, String> builds,
+      Oversight oversight,
       Set<String> unread) {
     return asker
         .ask((ActorRef<StatusView> to) -> new CoordinatorCommand.GetStatus(requester, to))
@@ -148,8 +157,19 @@ final class FactFinder {
                             archiving().failure(),
                             signs,
                             List.copyOf(unread),
-                            builds)),
+                            builds,
+                            oversight)),
                     own));
+  }
+
+  CompletionStage<Oversight> oversight(String requester) {
+    return requests().thenApply(all -> OversightViews.of(all, setup.ring(), requester));
+  }
+
+  private CompletionStage<List<RequestView>> requests() {
+    return asker
+        .ask(CoordinatorCommand.ListAll::new)
+        .thenApply(CoordinatorCommand.RequestList::requests);
   }
 
   Signs signs() {

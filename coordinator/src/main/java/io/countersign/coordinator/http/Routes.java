@@ -357,6 +357,7 @@ final class Routes {
         path("health", () -> onGet(() -> health(requester))),
         path("signs", () -> get(() -> complete(ok(facts.signs())))),
         path("database", () -> onGet(() -> facts.database().thenApply(Routes::ok))),
+        path("oversight", () -> onGet(() -> facts.oversight(requester).thenApply(Routes::ok))),
         path("archiving", () -> get(() -> complete(ok(facts.archiving())))),
         path("certificates", () -> get(() -> complete(ok(CertificateView.of(ring))))),
         path("openapi.json", () -> get(() -> complete(description))));

@@ -50,6 +50,7 @@ final class TokenRoutes {
           "metrics",
           "health",
           "archiving",
+          "oversight",
           "database",
           "signs",
           "openpgp",

@@ -153,6 +153,7 @@ class ApiDescriptionTest {
     calls.put("metrics", () -> api.send("/v1/metrics", "", ""));
     calls.put("signs", () -> api.send("/v1/signs", "", ""));
     calls.put("database", () -> api.send("/v1/database", "", ""));
+    calls.put("oversight", () -> api.send("/v1/oversight", "", ""));
     calls.put("archiving", () -> api.send("/v1/archiving", "", ""));
     calls.put("health", () -> api.send("/v1/health", "", ""));
     calls.put("description", () -> api.send("/v1/openapi.json", "", ""));

@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.coordinator.MandateSamples;
+import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.history.RequestHistory;
+import io.countersign.coordinator.internal.request.OversightViews;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -163,6 +169,16 @@ class MandateApiTest {
     json(use(grant, 0, Map.of("mandate", id)));
     SignedRequest use = samples.use(grant, 0, 0);
     String agent = "agent-3-1";
+    assertThat(json(api.send("/v1/oversight", "", "")).get("grants"))
+        .anyMatch(one -> one.get("id").asText().equals(id) && one.get("used").asInt() == 1);
+    assertHiddenFromAnotherRequester(id);
+    assertThat(api.send(REQUESTS + "/" + use.id().hex(), "", "").body())
+        .contains("did not see this document");
+    assertThat(
+            json(api.send(REQUESTS + "/history?text=" + use.id().hex(), "", ""))
+                .at("/requests/0/underKind")
+                .asText())
+        .isEqualTo("grant");
 
     assertThat(
             api.call(agent, "/v1/inbox/" + use.id().hex() + "/approval", api.approval(agent, use))
@@ -184,6 +200,27 @@ class MandateApiTest {
             api.dissent(agent, grant.parent(), Dissent.REFUSE)));
     assertThat(json(api.send(REQUESTS + "/" + id, "", "")).at("/people/declined/0/agent").asText())
         .isEqualTo(agent);
+    json(
+        api.send(
+            REQUESTS + "/" + id + "/end", "{\"statement\": \"" + samples.end(grant) + "\"}", ""));
+    assertThat(api.send("/v1/oversight", "", "").body()).doesNotContain(id);
+  }
+
+  private static void assertHiddenFromAnotherRequester(String grant) throws Exception {
+    List<RequestView> views =
+        List.of(
+            Json.readIgnoringUnknown(
+                "api",
+                Json.write(json(api.send(REQUESTS + "/" + grant, "", ""))),
+                RequestView.class));
+    TestRing made = RING.copy();
+    TestPeople people = new TestPeople(made);
+    people.upgrade(made.ring(), 6);
+    assertThat(OversightViews.of(views, made.ring(), TestRing.VISITOR).grants()).hasSize(1);
+
+    var limited = new AccessPolicy.Requester(TestRing.VISITOR, "", List.of(TestRing.MAIN));
+    people.take(made.ring(), RingChange.of(made.ring()).policy(policy -> policy.with(limited)));
+    assertThat(OversightViews.of(views, made.ring(), TestRing.VISITOR).grants()).isEmpty();
   }
 
   @Test

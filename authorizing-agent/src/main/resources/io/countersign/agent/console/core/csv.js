@@ -4,7 +4,7 @@ import { LAST_SECOND } from './request.js';
 /** @import {Decision, Entry} from './history.js' */
 
 /** The first line. Without the byte-order mark, Excel would not read UTF-8. */
-export const HEAD = '\ufeffid,state,accepted,ended,key,purpose,algorithm,requester,name,size,digest,note,job,under,approved,refused,reason,compared\r\n';
+export const HEAD = '\ufeffid,state,accepted,ended,key,purpose,algorithm,requester,name,size,digest,note,job,under,approved,refused,reason,compared,unseen\r\n';
 
 export const CERTIFICATES_HEAD = '\ufeffserial,names,keyId,notAfter,state,revoked,reason\r\n';
 
@@ -16,6 +16,9 @@ const INNER_FORMULA = /(?<=[;\n])(?=[ "]*[=+\-@])/g;
 
 /** @param {Decision} decision */
 export const who = ({ name, by }) => (by.length ? `${by.join(' and ')} for ${name}` : name);
+
+/** Returns the warning for a request under a grant, or else ''. @param {string} [kind] of the batch or grant */
+export const unseen = (kind) => (kind === 'grant' ? 'the approvers approved the grant and did not see this document' : '');
 
 /** @param {string} value */
 function text(value) {
@@ -38,6 +41,6 @@ export function line(entry) {
   return `${[
     text(entry.id), text(entry.state), time(entry.accepted), time(entry.ended),
     ...[entry.key, entry.purpose, entry.algorithm, entry.requester, entry.name].map(text), entry.size < 0 ? '' : Number(entry.size),
-    ...[entry.digest, entry.note, job.join(', '), entry.under, ...lists.map((list) => list.join(', ')), entry.reason, compared.join(', ')].map(text),
+    ...[entry.digest, entry.note, job.join(', '), entry.under, ...lists.map((list) => list.join(', ')), entry.reason, compared.join(', '), unseen(entry.underKind)].map(text),
   ].join(',')}\r\n`;
 }

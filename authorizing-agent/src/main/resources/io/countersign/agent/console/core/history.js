@@ -8,7 +8,7 @@ import { plainName } from './subject.js';
 /**
  * @typedef {{name: string, by: string[], text: string, seen?: import('./seen.js').Seen}} Decision
  * @typedef {{id: string, state: string, accepted: number, ended: number, key: string, purpose: string, algorithm: string,
- *   requester: string, name: string, size: number, digest: string, note: string, job: Record<string, string>, under: string,
+ *   requester: string, name: string, size: number, digest: string, note: string, job: Record<string, string>, under: string, underKind?: string,
  *   approvals: Decision[], refusals: Decision[], reason: string, title?: string, file?: import('./subject.js').Subject}} Entry unverified
  * @typedef {{time: number, what: string, who: string, devices: string[], detail: string}} Step
  * @typedef {{entry: Entry, request: string, timeline: Step[]}} Ended without request and timeline if its archive is gone

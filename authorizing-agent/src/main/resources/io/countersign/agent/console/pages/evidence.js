@@ -109,6 +109,7 @@ function report(found, finding) {
       : notice('info', 'The evidence is valid', finding
         ? ['The document cannot be compared here. Use ', h('code', {}, 'countersign verify --evidence'), '.']
         : 'Add the document to see whether it is the one that was signed.'),
+    unseenNotice(under?.kind),
     fileCard(found.evidence.file, finding?.verdict === 'matches' && finding.confirmed),
     card('Signature', facts([
       ['Signed bytes', [safeText(plainName(name)), ` (${sizeOf(found.size)})`]], ['Digest', h('code', {}, found.digest)],
@@ -119,17 +120,20 @@ function report(found, finding) {
       ['Request', h('code', {}, request)], ['Record', record],
     ])),
     jobCard(found.evidence.job), commentsCard([...comments.values()]),
-    card('Devices that signed', signersTable(devices)),
+    card('Devices that signed', signersTable(devices, under?.kind)),
   ];
 }
 
-/** Lists each device's approvers, and what they stated that they saw. @param {Device[]} devices */
-export function signersTable(devices) {
+/** Warns of a request under a grant. @param {string} [kind] of the batch or grant */
+export const unseenNotice = (kind) => kind === 'grant' && notice('warn', 'No approver saw this document', 'The approvers approved the grant and did not see this document.');
+
+/** Lists each device's approvers, and what they stated that they saw. @param {Device[]} devices @param {string} [kind] of the batch or grant */
+export function signersTable(devices, kind) {
   /** @param {Device} device */
   const approvers = ({ approvals }) => approvals.map(({ agent, via, seen }) => ({ name: via?.text ?? agent, seen }));
   const seen = seenFacts(devices.flatMap(approvers));
   return [
-    table('Devices that signed', ['Device', 'Approved by'], devices.map((device) => [device.name, safeText(approvers(device).map(({ name }) => name).join('; '))])),
+    table('Devices that signed', ['Device', kind === 'grant' ? 'Grant approved by' : 'Approved by'], devices.map((device) => [device.name, safeText(approvers(device).map(({ name }) => name).join('; '))])),
     seen.some(Boolean) && facts(seen),
   ];
 }

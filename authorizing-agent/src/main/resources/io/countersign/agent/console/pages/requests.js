@@ -2,7 +2,7 @@
 import { HEAD, line, who } from '../core/csv.js';
 import { notFound, overview, pages, queryOf, search, titleOf } from '../core/history.js';
 import { dateTime, h, safeText } from '../ui/dom.js';
-import { button, card, empty, errorNotice, field, form, notice, pageHead, table } from '../ui/parts.js';
+import { badge, button, card, empty, errorNotice, field, form, notice, pageHead, table } from '../ui/parts.js';
 import { refusalLine } from './context.js';
 import { exportButtons } from './export.js';
 import { fileLine } from './file.js';
@@ -69,7 +69,8 @@ const listing = (entries) => table('Requests', ['Request', 'Key', 'Asked by', 'A
       entry.note && h('div', { class: 'muted small' }, safeText(entry.note)), ...entry.refusals.map((one) => refusalLine(who(one), one.text))],
     h('span', { class: 'whole' }, safeText(entry.key)),
     [h('span', { class: 'whole' }, safeText(entry.requester)), origin && h('div', { class: 'muted small' }, safeText(origin))],
-    safeText(entry.approvals.map(who).join(', ') || '–'), h('span', { class: 'whole' }, dateTime(entry.ended || entry.accepted)), stateBadge(entry),
+    [safeText(entry.approvals.map(who).join(', ') || '–'), entry.underKind === 'grant' && h('div', {}, badge('Unseen, under a grant', 'warn'))],
+    h('span', { class: 'whole' }, dateTime(entry.ended || entry.accepted)), stateBadge(entry),
   ];
 }));
 

@@ -1,5 +1,5 @@
 // The ring at a glance: its devices by site, their heartbeats, and each key's margin.
-import { duration, h, s, safeText } from '../ui/dom.js';
+import { dateTime, duration, h, s, safeText } from '../ui/dom.js';
 import { badge, card, notice, pageHead, stat, table } from '../ui/parts.js';
 import { live } from './live.js';
 import { meter } from './progress.js';
@@ -13,7 +13,8 @@ import { meter } from './progress.js';
  * @typedef {{command: string[], action: string, node: string, approvers: string, condition: string, shell?: string}} Step
  * @typedef {{subject: string, state: string, text: string, cure: Step[]}} Finding
  * @typedef {{name: string, state: string, evidenceMillis: number}} Party
- * @typedef {{status: Status, nodes: NodeStatus[], margins: Margin[], findings?: Finding[], parties?: Party[]}} Overview
+ * @typedef {{status: Status, nodes: NodeStatus[], margins: Margin[], findings?: Finding[], parties?: Party[], grants?: LiveGrant[]}} Overview
+ * @typedef {{id: string, requester: string, key: string, used: number, count: number, notAfter: number}} LiveGrant
  * @typedef {DeviceStatus & NodeStatus} Device
  */
 
@@ -29,7 +30,7 @@ const ago = (millis) => (millis < 0 ? '–' : millis < 1500 ? 'just now' : `${du
 export async function ringPage(visit) {
   const { ring } = visit.session;
   return h('div', { class: 'stack' }, pageHead('Ring', `The ring ${ring.name}, as its coordinator sees it now.`),
-    await live(visit, '', (/** @type {Overview} */ { status, nodes, margins, findings = [], parties = [] }) => {
+    await live(visit, '', (/** @type {Overview} */ { status, nodes, margins, findings = [], parties = [], grants = [] }) => {
       const known = new Map(parties.map((party) => [party.name, party]));
       const devices = status.devices.filter((device) => device.state !== 'revoked')
         .map((device) => ({ role: '', site: '', answerMillis: -1, heartbeatMillis: -1, ...nodes.find((node) => node.name === device.name), ...device }))
@@ -38,7 +39,7 @@ export async function ringPage(visit) {
       const up = devices.filter((device) => device.state === 'up');
       const stuck = margins.filter((margin) => margin.spare < 0);
       return [
-        findings.map(findingNotice),
+        findings.map(findingNotice), grants.length > 0 && grantsCard(grants),
         h('div', { class: 'grid' }, stat('Devices up', `${up.length} of ${devices.length}`),
           stat('Keys that can sign', `${margins.length - stuck.length} of ${margins.length}`),
           stat('Open requests', status.open.toLocaleString('en')), stat('Record', status.record)),
@@ -124,4 +125,12 @@ function picture(devices, coordinator) {
   return s('svg', { class: 'picture', viewBox: '-260 -190 520 380', role: 'img', 'aria-label': label }, bands,
     s('circle', { class: 'orbit', r: RADIUS }), marks, s('circle', { class: 'hub', r: 44 }),
     s('text', { class: 'hub-name', y: 4, 'text-anchor': 'middle' }, coordinator.length > 13 ? 'coordinator' : coordinator));
+}
+
+/** @param {LiveGrant[]} grants */
+function grantsCard(grants) {
+  return card('Live grants', h('p', {}, 'These requesters can sign documents that no approver sees.'),
+    table('Live grants', ['Grant', 'Requester', 'Key', 'Used', 'Until'], grants.map(({ id, requester, key, used, count, notAfter }) => [
+      h('a', { href: `#/timeline/${encodeURIComponent(id)}` }, safeText(id.slice(0, 16))), safeText(requester), safeText(key), `${used} of ${count}`, dateTime(notAfter),
+    ])));
 }

@@ -51,7 +51,7 @@ function waiting({ session, reload }, { signed, view }, listedIn) {
   });
   return card('Not signed yet', approvals(view),
     view.people.declined.filter((one) => one.lasting).map((one) => notice('warn', safeText(`${one.agent} refused`), safeText(one.reason))),
-    h('p', {}, safeText(view.missing.replace(/^people [^;]*; waits/, 'It waits'))),
+    h('p', {}, safeText(view.missing.replace(/^(?:people|approvers) [^;]*; waits/, 'It waits'))),
     h('p', { class: 'muted' }, 'The request expires ', time(view.notAfter), `. You can sign out, and find it later under ${listedIn}.`),
     h('div', { class: 'row' }, button('Withdraw the request', async () => (await confirm()) && reload())));
 }

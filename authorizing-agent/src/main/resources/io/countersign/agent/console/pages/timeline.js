@@ -1,6 +1,6 @@
 // One request of any requester: its timeline and, once it has ended, its sheet and its evidence. Read-only.
 import { fromBase64 } from '../core/bytes.js';
-import { who } from '../core/csv.js';
+import { unseen, who } from '../core/csv.js';
 import { hashOf } from '../core/digest.js';
 import { CheckFailed } from '../core/errors.js';
 import { notFound, overview, titleOf, verified } from '../core/history.js';
@@ -9,7 +9,7 @@ import { dateTime, duration, fill, h, safeText, time, withoutCodes } from '../ui
 import { button, card, empty, errorNotice, facts, notice, pageHead, save } from '../ui/parts.js';
 import { jobCard, linksCard, noteCard, says } from './context.js';
 import { sentence, sizeOf } from './document.js';
-import { signersTable } from './evidence.js';
+import { signersTable, unseenNotice } from './evidence.js';
 import { fileCard } from './file.js';
 import { live } from './live.js';
 import { approvals, isOver, stateBadge } from './progress.js';
@@ -65,7 +65,7 @@ function livePage(visit, id, wasOpen) {
     pageHead(safeText(plainName(view.name)), [stateBadge(view), ' As the coordinator reports it.'], isOver(view)
       ? wasOpen && button('Show its sheet and evidence', visit.reload)
       : !visit.session.viewer && h('a', { class: 'button', href: `#/request/${id}` }, 'Open the sheet')),
-    culpritNotices(view.culprits),
+    culpritNotices(view.culprits), view.people.text.endsWith(unseen('grant')) && unseenNotice('grant'),
     h('div', { class: 'split' },
       card('Timeline', h('ol', { class: 'timeline' }, timeline.map((step) => stepItem(step, view.accepted)),
         !isOver(view) && view.missing && h('li', { class: 'neutral' }, h('strong', {}, 'Now'), h('div', { class: 'muted' }, safeText(sentence(withoutCodes(view.missing))))))),
@@ -94,7 +94,7 @@ async function endedPage(visit, id, ended, culprits) {
   const title = file && ofFile ? file.name : titleOf(entry);
   const reported = signed && title !== file?.name && [' · The coordinator’s title for ', safeText(entry.name)];
   return h('div', { class: 'stack' }, backToRequests(),
-    pageHead(safeText(title), [stateBadge(entry), ` ${dateTime(entry.ended)}`, reported]), culpritNotices(culprits),
+    pageHead(safeText(title), [stateBadge(entry), ` ${dateTime(entry.ended)}`, reported]), culpritNotices(culprits), unseenNotice(entry.underKind),
     !signed && notice('warn', 'Only the coordinator’s summary is left here',
       'The request is in an archive that was taken from the coordinator’s journal directory. Its operator can put that back.'),
     h('div', { class: 'split' },
@@ -102,7 +102,7 @@ async function endedPage(visit, id, ended, culprits) {
         card('Request', facts([
           ['Key', safeText(`${entry.key} (${entry.purpose}), ${entry.algorithm}`)], ['Asked by', safeText(entry.requester)], ['Signed bytes', sizeOf(entry.size)],
           [safeText(hashOf(entry.algorithm)), h('code', {}, safeText(entry.digest))], ['Id', h('code', {}, id)],
-          entry.under && ['Made under', h('a', { href: `#/timeline/${encodeURIComponent(entry.under)}` }, 'A batch or grant')],
+          entry.under && ['Made under', h('a', { href: `#/timeline/${encodeURIComponent(entry.under)}` }, safeText(`A ${entry.underKind ?? 'batch or grant'}`))],
           !signed && entry.note && ['Note', safeText(entry.note)],
         ]), signed && h('p', { class: 'muted small' }, `This page has verified the requester’s signature, under record ${signed.record} of the ring.`)),
         signed && noteCard(signed), jobCard(signed ? signed.job : entry.job), signed && linksCard(signed)),
@@ -115,7 +115,7 @@ function decisions(entry) {
   /** @param {Decision[]} all */
   const list = (all) => all.map((one) => (one.text ? says({ author: who(one), text: withoutCodes(one.text) }) : h('div', {}, safeText(who(one)))));
   return facts([
-    ['Approved', entry.approvals.length ? list(entry.approvals) : 'Nobody'], ...seenFacts(entry.approvals.map((one) => ({ ...one, name: who(one) }))),
+    [entry.underKind === 'grant' ? 'Approved the grant' : 'Approved', entry.approvals.length ? list(entry.approvals) : 'Nobody'], ...seenFacts(entry.approvals.map((one) => ({ ...one, name: who(one) }))),
     entry.refusals.length > 0 && ['Refused', list(entry.refusals)],
     entry.reason && ['Reason', safeText(withoutCodes(entry.reason))], ['Took', elapsed(entry.ended - entry.accepted)],
   ]);
@@ -148,9 +148,9 @@ function evidenceCard({ session, signal }, id, name) {
 function verdict(report, id) {
   if (report instanceof Error) return notice('warn', 'The console’s server could not check it', safeText(report.message));
   if (!report.good) return notice('bad', 'The evidence failed its check', safeText(report.detail));
-  const { request, record, devices } = report.evidence;
+  const { request, record, devices, under } = report.evidence;
   if (request !== id) return notice('bad', 'The coordinator sent the evidence of another request', 'Tell your administrator.');
-  return [notice('ok', 'The evidence is valid', `The console’s server checked it under record ${record}, without the document.`), signersTable(devices)];
+  return [notice('ok', 'The evidence is valid', `The console’s server checked it under record ${record}, without the document.`), signersTable(devices, under?.kind)];
 }
 
 /**

@@ -52,6 +52,10 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
     facts.reports().map(ArchiveFindings::of).ifPresent(findings::addAll);
     findings.addAll(AuthorityFindings.of(facts.authorities(), facts.now(), Cures.hasSites(ring)));
     findings.addAll(IssuerFindings.of(facts.issuers()));
+    facts
+        .reports()
+        .map(one -> RebuildFindings.of(one.oversight().differences(), facts.now()))
+        .ifPresent(findings::addAll);
     findings.addAll(BackupFindings.of(ring, shares));
     facts
         .receipts()

@@ -65,10 +65,20 @@ public record Facts(
       String archiving,
       Optional<Signs> signs,
       List<String> unread,
-      Map<String, String> builds) {
+      Map<String, String> builds,
+      Oversight oversight) {
     public Reports(
         StatusView status, LocksView locks, List<CustodyView.Order> orders, List<String> promised) {
-      this(status, locks, orders, promised, "", Optional.empty(), List.of(), Map.of());
+      this(
+          status,
+          locks,
+          orders,
+          promised,
+          "",
+          Optional.empty(),
+          List.of(),
+          Map.of(),
+          Oversight.NONE);
     }
   }
 }

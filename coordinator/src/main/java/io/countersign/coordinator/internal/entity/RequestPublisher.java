@@ -4,6 +4,7 @@ import akka.actor.typed.javadsl.ActorContext;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.ReleasedSignature;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.assessment.BuildDifference;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.coordinator.internal.event.RequestEvent;
@@ -19,6 +20,7 @@ import io.countersign.coordinator.internal.request.RequestViews;
 import io.countersign.coordinator.internal.request.TransientState;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
@@ -32,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /**
  * Publishes the state of one request, as replies to clients and as updates to the guardian's index.
@@ -44,6 +47,7 @@ final class RequestPublisher {
   private final RequestViews views;
   private final Announcer announcer;
   private final Set<RequestEvent.Dissented> announcedRefusals = new HashSet<>();
+  private final Set<String> differingDevices = new HashSet<>();
 
   /** In seconds since 1970. Earlier refusals come from the journal, and were announced then. */
   private final long started;
@@ -94,6 +98,7 @@ final class RequestPublisher {
     shownOf = stored;
     RequestView view = views.of(stored, progress, quorumView);
     announceRefusals(stored, view, quorumView);
+    announceDifferences(stored, view, quorumView);
     if (view.over() || view.state().equals(RequestView.APPROVED)) {
       announcer.ended(() -> announced(stored.resolved()), view.state(), view.reason());
     } else if (progress.copies().isEmpty()) {
@@ -131,8 +136,34 @@ final class RequestPublisher {
                 acting.map(Acting::text).orElse(one.agent()),
                 one.reason(),
                 Set.copyOf(acting.map(Acting::names).orElse(List.of(one.agent()))),
-                view.over()),
+                view.over() ? RequestView.REFUSED : ""),
             others);
+      }
+    }
+  }
+
+  /**
+   * Announces a differing build as a refusal, once for each device. The administrators are told
+   * too, because the key may have no people. A difference in the first view comes from the journal,
+   * and was announced before.
+   */
+  private void announceDifferences(RequestState stored, RequestView view, QuorumView quorumView) {
+    for (RequestView.DeclinedView no : BuildDifference.reports(view)) {
+      if (!stored.isUse()
+          && !quorumView.isPerson(no.agent())
+          && differingDevices.add(no.device())
+          && shown.isPresent()) {
+        Set<String> administrators =
+            parts.core().ring().record().agents().stream()
+                .filter(one -> !one.revoked() && one.keys().contains(RingRecord.SWA))
+                .map(RingRecord.AgentEntry::name)
+                .filter(quorumView::isPerson)
+                .collect(Collectors.toSet());
+        announcer.refused(
+            announced(stored.resolved()),
+            new AnnouncedRefusal(
+                no.agent(), no.reason(), Set.of(), view.over() ? view.state() : ""),
+            administrators);
       }
     }
   }

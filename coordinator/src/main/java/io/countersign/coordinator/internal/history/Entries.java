@@ -65,7 +65,8 @@ final class Entries {
         refusals(events),
         last instanceof RequestEvent.Failed failed ? failed.reason() : "",
         null,
-        NamedFile.stated(request).orElse(null));
+        NamedFile.stated(request).orElse(null),
+        mandate.map(one -> one.request().purpose()).orElse(null));
   }
 
   /** Returns the files of a batch, and none for any other request. */

@@ -18,7 +18,7 @@ public final class HistoryCsv {
   /** The first line. Without the byte-order mark, Excel would not read UTF-8. */
   public static final String HEAD =
       "\uFEFFid,state,accepted,ended,key,purpose,algorithm,requester,name,size,digest,note,job,"
-          + "under,approved,refused,reason,compared\r\n";
+          + "under,approved,refused,reason,compared,unseen\r\n";
 
   private static final Pattern INVISIBLE =
       Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}&&[^\\n\\u200c\\u200d]]");
@@ -62,7 +62,8 @@ public final class HistoryCsv {
                 joined(
                     entry.approvals().stream()
                         .filter(one -> Seen.MATCHED.label().equals(one.seen()))
-                        .map(Decision::who))))
+                        .map(Decision::who))),
+            text(entry.unseen()))
         .collect(Collectors.joining(",", "", "\r\n"));
   }
 

@@ -2,8 +2,10 @@ package io.countersign.coordinator.internal.history;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.request.GrantUses;
 import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.internal.form.MayLack;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.subject.NamedFile;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +24,9 @@ import org.jspecify.annotations.Nullable;
  * @param reason why it failed, or empty
  * @param title what a list calls it. It is not stored, and coordinators before 0.5.0 send none
  * @param file stored only if the request has a subject
+ * @param underKind {@code batch} or {@code grant}, if it uses one; not stored before 0.6.0
  */
-@MayLack({"title", "file"})
+@MayLack({"title", "file", "underKind"})
 public record HistoryEntry(
     String id,
     String state,
@@ -43,7 +46,8 @@ public record HistoryEntry(
     List<Decision> refusals,
     String reason,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String title,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable NamedFile file) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable NamedFile file,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String underKind) {
 
   /**
    * An approval or refusal.
@@ -78,7 +82,21 @@ public record HistoryEntry(
         file != null ? file : NamedFile.of(purpose, name, size, digest).orElse(null));
   }
 
+  /** Returns the warning for a request under a grant, and an empty text for any other. */
+  public String unseen() {
+    return RequestKind.GRANT.purpose().equals(underKind) ? GrantUses.UNSEEN : "";
+  }
+
+  HistoryEntry withUnderKind(String kind) {
+    return with(title, file, kind);
+  }
+
   HistoryEntry with(@Nullable String otherTitle, @Nullable NamedFile otherFile) {
+    return with(otherTitle, otherFile, underKind);
+  }
+
+  private HistoryEntry with(
+      @Nullable String otherTitle, @Nullable NamedFile otherFile, @Nullable String otherKind) {
     return new HistoryEntry(
         id,
         state,
@@ -98,7 +116,8 @@ public record HistoryEntry(
         refusals,
         reason,
         otherTitle,
-        otherFile);
+        otherFile,
+        otherKind);
   }
 
   /** Returns the time by which it is filtered: its end, or its acceptance while it is open. */

@@ -16,7 +16,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -31,6 +33,10 @@ final class HistoryIndexer {
   private final EventSerializer serializer;
   private final HistoryStore store;
   private final List<String> archivesRead;
+
+  /** The kinds of the batches and grants that entries of earlier releases use, by id. */
+  private final Map<String, Optional<String>> kinds = new HashMap<>();
+
   private String position;
   private Optional<Reading> reading = Optional.empty();
 
@@ -57,9 +63,30 @@ final class HistoryIndexer {
   HistoryEntry shown(HistoryEntry entry) {
     if (!entry.key().equals(RingRecord.SWA)
         || RequestKind.of(entry.purpose()) != RequestKind.ADMIN) {
-      return entry.shown();
+      return entry.under().isEmpty() || entry.underKind() != null
+          ? entry.shown()
+          : kinds
+              .computeIfAbsent(entry.under(), this::kindOf)
+              .map(entry::withUnderKind)
+              .orElse(entry)
+              .shown();
     }
     return entry.with(titles().of(entry, () -> content(entry.id())).orElse(entry.name()), null);
+  }
+
+  private Optional<String> kindOf(String mandate) {
+    try {
+      Optional<HistoryStore.Row> ended = store.find(mandate, 0, Long.MAX_VALUE);
+      if (ended.isPresent()) {
+        return Optional.of(ended.get().entry().purpose());
+      }
+      List<RequestEvent> events = inJournal(mandate);
+      return events.isEmpty()
+          ? Optional.empty()
+          : Optional.of(entry(mandate, events, "").purpose());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private Optional<Octets> content(String id) {

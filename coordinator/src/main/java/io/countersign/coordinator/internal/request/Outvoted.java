@@ -6,8 +6,8 @@ import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import java.util.List;
 
 /**
- * Records a refusal for a rebuilder whose build differs while enough other sites approve, so that
- * the history and the evidence show the disagreement.
+ * Records a refusal for a rebuilder whose build differs while enough other sites approve, or when
+ * the request ends, so that the history and the evidence show the disagreement.
  */
 final class Outvoted {
   private Outvoted() {}
@@ -22,6 +22,28 @@ final class Outvoted {
             one ->
                 Rebuilders.isRebuilder(
                     step.ring().policy(), one.name(), step.resolved().key().name()));
+  }
+
+  /** Stores each remaining difference, so that a requester cannot hide one by cancelling. */
+  static void recordAtEnd(TransitionBuilder step) {
+    step.progress()
+        .asks()
+        .forEach(
+            (name, ask) -> {
+              if (ask.check().equals(Rebuilders.DIFFERS)
+                  && !step.stored().declined().containsKey(name)) {
+                step.ring()
+                    .agent(name)
+                    .ifPresent(
+                        agent ->
+                            step.emit(
+                                new RequestEvent.AgentDeclined(
+                                    name,
+                                    agent.device(),
+                                    ask.declined().orElse(""),
+                                    step.seconds())));
+              }
+            });
   }
 
   /**

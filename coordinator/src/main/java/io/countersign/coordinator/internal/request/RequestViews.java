@@ -9,6 +9,8 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
+import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -43,7 +45,7 @@ public final class RequestViews {
         state,
         people(stored, progress, quorumView),
         planner.devices(),
-        waits ? missing(quorumView) : "",
+        waits ? counted(missing(quorumView), stored, quorumView) : "",
         stored.isOpen()
             ? planner.canSucceed()
             : state.equals(RequestView.SIGNED) || state.equals(RequestView.COMPLETED),
@@ -73,7 +75,7 @@ public final class RequestViews {
               people.approved(),
               people.declined());
     }
-    StringBuilder text = new StringBuilder(people.text());
+    StringBuilder text = new StringBuilder(counted(people.text(), stored, quorumView));
     quorumView.devices().stream()
         .flatMap(device -> quorumView.approvals(device).values().stream())
         .flatMap(approval -> quorumView.acting(approval).stream())
@@ -83,6 +85,26 @@ public final class RequestViews {
     text.append(GrantUses.suffix(stored));
     return new RequestView.People(
         people.have(), people.need(), text.toString(), people.approved(), people.declined());
+  }
+
+  /**
+   * Renames a leading count of people if the key has only machines, or has rebuilders. A record
+   * without a policy does not say who is a person.
+   */
+  private String counted(String text, RequestState stored, QuorumView quorumView) {
+    if (!text.startsWith("people ") || !Feature.POLICY.in(ring.formatVersion())) {
+      return text;
+    }
+    String key = stored.resolved().key().name();
+    List<String> names =
+        quorumView.devices().stream()
+            .flatMap(device -> ring.agentsOf(device, key).stream())
+            .map(Ring.Agent::name)
+            .toList();
+    boolean machines =
+        names.stream().noneMatch(quorumView::isPerson)
+            || names.stream().anyMatch(name -> Rebuilders.isRebuilder(ring.policy(), name, key));
+    return machines ? "approvers" + text.substring("people".length()) : text;
   }
 
   private static String missing(QuorumView quorumView) {

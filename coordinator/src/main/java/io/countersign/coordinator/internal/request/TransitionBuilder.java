@@ -109,6 +109,9 @@ final class TransitionBuilder {
   }
 
   void emit(RequestEvent event) {
+    if (event instanceof RequestEvent.Failed || event instanceof RequestEvent.Expired) {
+      Outvoted.recordAtEnd(this);
+    }
     events.add(event);
     stored = stored.apply(event, ring);
   }

@@ -4,6 +4,7 @@ import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.LiveGrant;
 import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.assessment.PartyState;
 import io.countersign.protocol.evidence.KeyRecord;
@@ -24,6 +25,7 @@ public record Overview(
     List<KeyMargin> margins,
     List<Finding> findings,
     List<PartyState> parties,
+    List<LiveGrant> grants,
     boolean subjects) {
 
   /**
@@ -55,11 +57,12 @@ public record Overview(
         assessment.margins().stream().map(margin -> margin(margin, ring)).toList(),
         assessment.findings(),
         assessment.parties(),
+        facts.reports().orElseThrow().oversight().grants(),
         /* subjects= */ false);
   }
 
   public Overview withSubjects(boolean taken) {
-    return new Overview(status, nodes, margins, findings, parties, taken);
+    return new Overview(status, nodes, margins, findings, parties, grants, taken);
   }
 
   private static Node node(Ring.Party party, List<CountsView.NodeAges> ages) {

@@ -14,9 +14,12 @@ import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.testing.TestEvidence;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestRing;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class EntriesTest {
   private static final TestRing MADE = TestRing.of(2, 3);
@@ -40,6 +43,30 @@ class EntriesTest {
                 new RequestEvent.ApprovalsGathered("device-1", List.of(stating.jws().text()), 1)),
             "signing");
     return Json.read("entry", Json.write(entry), HistoryEntry.class).approvals().get(0).seen();
+  }
+
+  @Test
+  @SuppressWarnings("NullAway") // The store has the grant, so no journal is read.
+  void anEntryOfAnEarlierReleaseLearnsThatItWasUnseen(@TempDir Path folder) throws IOException {
+    Mandate grant = MAKE.grant(1);
+    String text = grant.parent().jws().text();
+    HistoryEntry old =
+        Entries.of(
+                List.of(
+                    new RequestEvent.Accepted(MAKE.use(grant, "a").sign().jws().text(), null, 1),
+                    new RequestEvent.Covered(text, grant.content(), 0, 1)),
+                "signing")
+            .withUnderKind(null);
+    try (HistoryStore store = HistoryStore.open(folder)) {
+      store.add(
+          Entries.of(
+              List.of(
+                  new RequestEvent.Accepted(text, grant.content(), 1), new RequestEvent.Expired(2)),
+              ""));
+
+      assertThat(old.unseen()).isEmpty();
+      assertThat(new HistoryIndexer(null, null, store).shown(old).unseen()).contains("did not see");
+    }
   }
 
   @Test

@@ -51,6 +51,7 @@ class HistoryStoreTest {
         List.of(),
         "",
         null,
+        null,
         null);
   }
 

@@ -86,7 +86,8 @@ class AnnouncerTest implements ApprovalListener {
   void aRefusalReachesThoseWhoAreNoLongerNeededToo() {
     wants(0, "ada", "bo");
     wants(1, "bo");
-    announcer.refused(request, new AnnouncedRefusal("bo", "no", Set.of("bo"), true), Set.of("cy"));
+    announcer.refused(
+        request, new AnnouncedRefusal("bo", "no", Set.of("bo"), "refused"), Set.of("cy"));
     assertThat(calls).containsExactly("0 [ada, bo]", "bo refused [ada, bo, cy]");
   }
 

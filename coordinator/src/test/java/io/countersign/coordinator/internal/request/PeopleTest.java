@@ -614,6 +614,13 @@ class PeopleTest {
     assertThat(bench.view().people().declined()).noneMatch(one -> one.agent().equals("agent-1-1"));
   }
 
+  @Test
+  void machinesAreNotCountedAsPeople() {
+    people.upgrade(ring, 6);
+    bench.submit("parallel");
+    assertThat(bench.view().missing()).startsWith("approvers 0 of 4");
+  }
+
   private void allDecline(Refusal why) {
     for (RingRecord.AgentEntry agent : ring.record().agents()) {
       bench.feed(

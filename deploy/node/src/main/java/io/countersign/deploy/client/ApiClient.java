@@ -13,6 +13,7 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
+import io.countersign.coordinator.internal.assessment.Oversight;
 import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.delegation.DelegationView;
@@ -330,6 +331,18 @@ public final class ApiClient {
         throw e;
       }
       return Signs.NONE;
+    }
+  }
+
+  /** Returns live grants and differing builds; none before release 0.6.0. The type is internal. */
+  public Oversight oversight() throws InterruptedException {
+    try {
+      return read(get("/v1/oversight", Duration.ZERO), Oversight.class);
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      return Oversight.NONE;
     }
   }
 

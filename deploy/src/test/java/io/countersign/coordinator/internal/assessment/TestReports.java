@@ -106,7 +106,9 @@ final class TestReports {
     return new Facts(
         ring,
         Instant.EPOCH,
-        Optional.of(new Facts.Reports(status, all, orders, List.of(), "", signs, unread, builds)),
+        Optional.of(
+            new Facts.Reports(
+                status, all, orders, List.of(), "", signs, unread, builds, Oversight.NONE)),
         List.of());
   }
 

@@ -99,6 +99,7 @@ public record RequestSearch(HistoryQuery query, long most, String after, Listene
         lines,
         "approved",
         entry.approvals().stream().map(Decision::who).collect(Collectors.joining(", ")));
+    add(lines, "unseen", entry.unseen());
     Map<String, Seen> seen = new TreeMap<>();
     for (Decision one : entry.approvals()) {
       if (one.seen() != null) {

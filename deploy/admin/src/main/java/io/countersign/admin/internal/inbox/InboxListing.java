@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.Listener;
 import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.assessment.LiveGrant;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.request.GrantUses;
+import io.countersign.coordinator.internal.request.OversightViews;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.ApprovalProgress;
 import io.countersign.deploy.review.internal.FileClaim;
@@ -40,6 +42,7 @@ public record InboxListing(
     List<String> failed,
     boolean rehearsal,
     List<DelegationView> delegations,
+    List<LiveGrant> grants,
     Map<String, Release> releases) {
   /** Each request that is verified costs a signature by the card, which may take a second. */
   private static final int MOST_VERIFIED = 25;
@@ -96,14 +99,21 @@ public record InboxListing(
     Map<String, Release> releases = new HashMap<>();
     int verified = 0;
     Seats seats = new Seats(person.name(), person.ring(), person.delegations());
-    for (RequestView view : person.inbox().list()) {
+    List<RequestView> views = person.inbox().list();
+    for (RequestView view : views) {
       RequestSummary summary = RequestSummary.of(view, person.name(), person.ring());
       List<DelegationView> others = seats.forOthers(view);
       if (!all && !seats.awaitsOwn(view) && others.isEmpty()) {
         continue;
       }
       if (view.over() || verified == MOST_VERIFIED) {
-        entries.add(new Entry(summary, Optional.empty(), Optional.empty(), List.of(), others));
+        entries.add(
+            new Entry(
+                summary,
+                Optional.empty(),
+                Optional.empty(),
+                GrantUses.isUse(view) ? List.of("unseen    " + GrantUses.UNSEEN) : List.of(),
+                others));
         continue;
       }
       verified++;
@@ -148,7 +158,13 @@ public record InboxListing(
       }
     }
     return new InboxListing(
-        person.name(), entries, failed, awaitsRehearsal(person), seats.delegations(), releases);
+        person.name(),
+        entries,
+        failed,
+        awaitsRehearsal(person),
+        seats.delegations(),
+        OversightViews.grants(views),
+        releases);
   }
 
   /** Adds the release of a batch if it is whole, and otherwise returns a warning. */
@@ -246,7 +262,8 @@ public record InboxListing(
         .map(release -> lead.summary().line(release, headlines))
         .orElseGet(
             () ->
-                lead.summary().line(lead.headline()) + (lead.verified() ? "" : " (not verified)"));
+                lead.summary().line(lead.headline(), lead.file())
+                    + (lead.verified() ? "" : " (not verified)"));
   }
 
   private Optional<Release> releaseOf(Entry entry) {
@@ -269,6 +286,7 @@ public record InboxListing(
     result.put("agent", approver);
     result.put("requests", requests.stream().map(this::json).toList());
     result.put("failed", failed);
+    result.put("grants", grants);
     result.put("rehearsal", rehearsal);
     result.put("delegations", delegations);
     return result;

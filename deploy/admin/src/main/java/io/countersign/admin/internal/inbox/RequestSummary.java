@@ -168,7 +168,7 @@ public record RequestSummary(
   }
 
   /** Formats the summary as one line of a list. */
-  String line(Optional<Headline> headline) {
+  String line(Optional<Headline> headline, Optional<NamedFile> file) {
     String plain = NamedFile.plain(name);
     String lead =
         headline
@@ -181,7 +181,12 @@ public record RequestSummary(
                         ? text
                         : text + "; " + plain)
             .orElse(plain);
-    return line(lead, length(), KeyNames.of(key));
+    // In most formats, the signed bytes are far fewer than the file's.
+    String extent =
+        file.filter(one -> one.size() >= 0)
+            .map(one -> one.size() + " bytes")
+            .orElseGet(() -> plain.equals(name) || size < 0 ? length() : length() + " to sign");
+    return line(lead, extent, KeyNames.of(key));
   }
 
   /** Formats the line for the release that this batch belongs to. */

@@ -135,6 +135,9 @@ public record Sheet(
   List<String> claimedLines() {
     List<String> lines = new ArrayList<>(standing().lines());
     lines.addAll(summary().claimedLines());
+    if (GrantUses.isUse(asked.shown().view())) {
+      lines.add("unseen    " + GrantUses.UNSEEN);
+    }
     GrantUses.of(asked.shown().view()).ifPresent(uses -> lines.add("used      " + uses));
     String decision = summary().decision();
     if (!asked.shown().view().over()

@@ -15,6 +15,7 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Facts;
+import io.countersign.coordinator.internal.assessment.LiveGrant;
 import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.status.PolicyDetails;
@@ -42,6 +43,7 @@ public record RingStatus(
     LocksView locks,
     List<CustodyView.Order> orders,
     List<DelegationView> delegations,
+    List<LiveGrant> grants,
     List<CopyState> copies,
     RunningBuilds running,
     Assessment assessment) {
@@ -77,6 +79,7 @@ public record RingStatus(
         reports.locks(),
         reports.orders(),
         delegations,
+        reports.oversight().grants(),
         facts.copies().stream().map(copy -> StandbyReport.judge(folder, copy)).toList(),
         running,
         UnfinishedChange.addTo(Assessment.of(facts), folder, session.api())
@@ -88,6 +91,7 @@ public record RingStatus(
     ObjectNode tree =
         withMargins()
             .putPOJO("software", running.json(ring.software()))
+            .putPOJO("grants", grants)
             .putPOJO("parties", assessment.parties())
             .putPOJO("findings", assessment.findings());
     return PolicyDetails.exist(ring)

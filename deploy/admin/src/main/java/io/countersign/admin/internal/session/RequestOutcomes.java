@@ -4,6 +4,7 @@ import io.countersign.client.Outcome;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.assessment.BuildDifference;
 import io.countersign.protocol.evidence.Json;
 
 /** The outcome of a signing request, in detail and as a sentence. */
@@ -24,6 +25,10 @@ public final class RequestOutcomes {
 
   public static String sentence(RequestView view, Outcome outcome, String document) {
     String id = "request " + view.id();
+    if (outcome == Outcome.CANNOT_SUCCEED && !BuildDifference.reports(view).isEmpty()) {
+      return id
+          + " cannot be signed: a file differs from a site's build. Compare the two; then correct that build, or cancel the request";
+    }
     return switch (outcome) {
       case DONE ->
           document

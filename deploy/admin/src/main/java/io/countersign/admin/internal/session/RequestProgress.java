@@ -2,6 +2,7 @@ package io.countersign.admin.internal.session;
 
 import io.countersign.client.internal.Answer;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.request.GrantUses;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -25,6 +26,9 @@ public final class RequestProgress implements Consumer<Answer> {
     once("request " + view.id() + " is accepted");
     for (String agent : view.people().approved()) {
       once("  " + agent + " approved");
+    }
+    if (GrantUses.isUse(view)) {
+      once("  " + GrantUses.UNSEEN);
     }
     for (RequestView.DeclinedView no : view.people().declined()) {
       once("  " + no.agent() + " declined: " + no.reason());

@@ -4,6 +4,7 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.IssuerFindings;
+import io.countersign.coordinator.internal.assessment.Oversight;
 import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.status.PolicyDetails;
@@ -47,7 +48,8 @@ public final class RingFacts {
             serves ? api.archivingFailure() : "",
             serves ? Optional.of(api.signs().with(coordinators(api, ring))) : Optional.empty(),
             List.of(),
-            serves ? api.builds(status.coordinator()::equals) : Map.of());
+            serves ? api.builds(status.coordinator()::equals) : Map.of(),
+            serves ? api.oversight() : Oversight.NONE);
     return new Facts(
         ring.snapshot(),
         clock.instant(),

@@ -3,8 +3,11 @@ package io.countersign.admin.internal.inbox;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.RequestView;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.testing.TestRing;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RequestSummaryTest {
@@ -24,6 +27,15 @@ class RequestSummaryTest {
         .contains("main (document), RSASSA-PKCS1-v1_5-SHA256")
         .contains("asked by  operator, valid until 2026-11-21T12:00:00Z")
         .endsWith("you       have not decided");
+  }
+
+  @Test
+  void aListGivesTheSizeOfTheFile() {
+    RequestSummary summary = RequestSummary.of(view(List.of(), List.of()), "ada", RING.ring());
+    NamedFile file = new NamedFile("charter.txt", 17_920, "", "cms", Map.of());
+
+    assertThat(summary.line(Optional.empty(), Optional.of(file)))
+        .contains("charter.txt, 17920 bytes");
   }
 
   @Test

@@ -89,7 +89,7 @@ final class NoticeWriter {
         headline(signed),
         List.copyOf(people),
         links,
-        refusal.isFinal() ? "refused" : "",
+        refusal.outcome(),
         refusal.by(),
         refusal.reason());
   }

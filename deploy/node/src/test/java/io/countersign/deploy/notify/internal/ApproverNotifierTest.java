@@ -261,7 +261,7 @@ class ApproverNotifierTest {
 
     notifier.refused(
         REQUEST,
-        new AnnouncedRefusal("cy", "see \"https://a.example\"", Set.of("cy"), false),
+        new AnnouncedRefusal("cy", "see \"https://a.example\"", Set.of("cy"), ""),
         Set.of("ada", "bo", "cy"));
 
     assertThat(smtp.waitForIncomingEmail(60_000, 2)).isTrue();

@@ -56,6 +56,7 @@ class RecordTitlesTest {
         List.of(),
         "",
         null,
+        null,
         null);
   }
 

@@ -1,9 +1,12 @@
 package io.countersign.deploy.cli.internal.grant;
 
+import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Grants;
+import io.countersign.coordinator.internal.assessment.LiveGrant;
+import io.countersign.coordinator.internal.request.OversightViews;
 import io.countersign.deploy.cli.ExitCode;
-import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.inbox.ApproverOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.time.Instant;
 import java.util.List;
@@ -15,17 +18,40 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "list",
     description = {
-      "List this requester's grants that have not ended.",
+      "List grants that have not ended.",
+      "With a card, it lists every requester's live grants for the keys that you may approve. Without one, it lists this requester's, and names the others on standard error if it may propose changes of the ring.",
       "Example: countersign request grant list",
-      "Exit codes: 0 listed; 1 local error; 2 remote error."
+      "Exit codes: 0 listed; 1 local error; 2 remote error; 3 your card is not accepted."
     },
     mixinStandardHelpOptions = true)
 final class GrantListCommand implements Callable<Integer> {
-  @Mixin private RingOptions options = new RingOptions();
+  @Mixin private ApproverOptions options = new ApproverOptions();
 
   @Override
   public Integer call() throws InterruptedException {
-    try (Session session = Session.open(options.existing())) {
+    if (options.isPerson()) {
+      listForCard();
+    } else {
+      listForRequester();
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private void listForCard() throws InterruptedException {
+    try (Approver person = options.open()) {
+      List<LiveGrant> grants = OversightViews.grants(person.inbox().list());
+      if (options.json()) {
+        Console.json(grants);
+      } else if (grants.isEmpty()) {
+        Console.say("the keys of " + person.name() + " have no live grants");
+      } else {
+        grants.forEach(grant -> Console.print(grant.line()));
+      }
+    }
+  }
+
+  private void listForRequester() throws InterruptedException {
+    try (Session session = options.requester()) {
       List<Grants.Listed> grants = Grants.list(session.access().coordinators());
       if (options.json()) {
         Console.json(grants.stream().map(Row::of).toList());
@@ -34,8 +60,11 @@ final class GrantListCommand implements Callable<Integer> {
       } else {
         grants.forEach(grant -> Console.print(Row.of(grant).line()));
       }
+      // Scripts take each line of standard output for a grant that they can use.
+      session.api().oversight().grants().stream()
+          .filter(grant -> !grant.requester().equals(session.config().requester()))
+          .forEach(grant -> Console.say("live grant " + grant.line()));
     }
-    return ExitCode.DONE.code();
   }
 
   /** One grant of the output. Times are seconds since 1970. */

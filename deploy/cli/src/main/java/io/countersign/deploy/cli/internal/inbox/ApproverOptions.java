@@ -99,7 +99,7 @@ public final class ApproverOptions {
   }
 
   /** Returns true unless a command that also serves requesters should act as one. */
-  boolean isPerson() {
+  public boolean isPerson() {
     return card.isGiven() || (connectionPath().isPresent() && !ring.folder().hasRequester());
   }
 
@@ -116,7 +116,7 @@ public final class ApproverOptions {
     void run(Ring cached, ApproverCard card) throws InterruptedException;
   }
 
-  Approver open() throws InterruptedException {
+  public Approver open() throws InterruptedException {
     return openAfter((cached, opened) -> {});
   }
 
@@ -139,7 +139,7 @@ public final class ApproverOptions {
     }
   }
 
-  Session requester() {
+  public Session requester() {
     return Session.open(ring.existing(), Console::say);
   }
 

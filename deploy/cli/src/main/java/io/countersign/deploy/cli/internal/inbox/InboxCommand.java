@@ -84,6 +84,7 @@ public final class InboxCommand implements Callable<Integer> {
         Console.say("no requests are waiting for " + person.name());
       }
       listing.lines().forEach(Console::print);
+      listing.grants().forEach(one -> Console.say("live grant " + one.line()));
       listing.delegations().stream()
           .filter(one -> one.state().equals(DelegationView.ACTIVE))
           .forEach(one -> Console.say(SafeText.line("in force: " + one.text())));

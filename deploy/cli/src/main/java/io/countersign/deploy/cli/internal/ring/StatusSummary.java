@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.ring;
 
 import io.countersign.admin.internal.ring.RingStatus;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.LiveGrant;
 import io.countersign.coordinator.internal.assessment.PartyState;
 import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.coordinator.internal.assessment.Wording;
@@ -40,6 +41,7 @@ final class StatusSummary {
     lines.addAll(rows("nodes", otherNodes(found)));
     lines.addAll(rows("alarms", alarms(status)));
     lines.addAll(rows("requests", requests(status)));
+    lines.addAll(rows("grants", grants(found.grants())));
     return lines;
   }
 
@@ -157,6 +159,15 @@ final class StatusSummary {
             Map.Entry::getKey,
             Map.Entry::getValue);
     return raised.isEmpty() ? List.of() : List.of(raised);
+  }
+
+  private static List<String> grants(List<LiveGrant> all) {
+    List<String> lines = new ArrayList<>();
+    all.stream().limit(REQUESTS_SHOWN).map(LiveGrant::line).forEach(lines::add);
+    if (all.size() > REQUESTS_SHOWN) {
+      lines.add("and " + (all.size() - REQUESTS_SHOWN) + " more: see countersign status --all");
+    }
+    return lines;
   }
 
   private static List<String> requests(StatusView status) {

@@ -6,9 +6,11 @@ import io.countersign.admin.internal.session.DelegationText;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.LiveGrant;
 import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.assessment.PartyState;
 import io.countersign.coordinator.internal.assessment.Sign;
+import io.countersign.coordinator.internal.request.GrantUses;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.cli.internal.unlock.LockText;
 import io.countersign.protocol.evidence.AgentKind;
@@ -56,6 +58,7 @@ final class StatusText {
     section(lines, "parties", parties(found.assessment().parties()));
     section(lines, "locks", LockText.lines(found.locks(), found.ring()));
     section(lines, "delegations", found.delegations().stream().map(DelegationText::line).toList());
+    section(lines, "grants", found.grants().stream().map(LiveGrant::line).toList());
     section(lines, "copies", found.copies().stream().map(Copies::line).toList());
     Map<Boolean, List<String>> ended =
         found.status().requests().stream()
@@ -169,7 +172,7 @@ final class StatusText {
     String why =
         !request.reason().isEmpty()
             ? request.reason()
-            : request.missing().isEmpty() ? "signers " + request.signers() : request.missing();
+            : request.missing().isEmpty() ? progress(request) : request.missing();
     return "%s  %s  %s  key %s  %s: %s"
         .formatted(
             request.id().substring(0, Math.min(16, request.id().length())),
@@ -177,7 +180,14 @@ final class StatusText {
             request.mode(),
             request.key(),
             request.state(),
-            why);
+            GrantUses.isUse(request) ? why + "; " + GrantUses.UNSEEN : why);
+  }
+
+  /** Returns the signers, or else the approvals: a batch or grant has no signers. */
+  private static String progress(RequestView request) {
+    return request.signers().isEmpty() && !GrantUses.isUse(request)
+        ? request.people().text()
+        : "signers " + request.signers();
   }
 
   private static String device(StatusView.DeviceView device) {

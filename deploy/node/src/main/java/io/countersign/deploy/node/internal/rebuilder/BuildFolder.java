@@ -10,6 +10,7 @@ import io.countersign.client.internal.formats.ForeignTrailer;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.formats.SubjectCheck;
 import io.countersign.client.internal.minisign.MinisignFormat;
+import io.countersign.coordinator.internal.assessment.BuildDifference;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -180,7 +181,7 @@ public final class BuildFolder {
 
   private static Finding differs(Path file, String how) {
     return new Finding(
-        State.DIFFERS, "its site's build of %s differs: %s".formatted(file.getFileName(), how));
+        State.DIFFERS, BuildDifference.reason(String.valueOf(file.getFileName()), how));
   }
 
   /**

@@ -1,0 +1,18 @@
+package io.countersign.coordinator.internal.assessment;
+
+import java.time.Instant;
+
+/**
+ * An approved grant with signatures left, as the coordinator reports it.
+ *
+ * @param notAfter the end of the grant's request, in seconds since 1970
+ */
+public record LiveGrant(
+    String id, String requester, String key, long used, long count, long notAfter) {
+  /** Returns one line for a list. */
+  public String line() {
+    return Finding.printable(
+        "%s  %s may sign unseen documents with key %s, %d of %d used, until %s"
+            .formatted(id, requester, key, used, count, Instant.ofEpochSecond(notAfter)));
+  }
+}
