@@ -1,4 +1,4 @@
-// Reads an MSI, a compound file of [MS-CFB], for Authenticode, as CompoundFile.java and MsiPackage.java do.
+// Reads an MSI, a compound file of [MS-CFB], for Authenticode, as CompoundFile.java, MsiPackage.java and HiddenZip.java do.
 import { fromLatin1, hex } from './bytes.js';
 import { bytesOf, fieldsIn, fieldsOf, partOf, requireIntact } from './fields.js';
 
@@ -15,6 +15,9 @@ const [END_OF_CHAIN, NO_ENTRY] = [0xfffffffe, 0xffffffff];
 const [DEEPEST, LARGEST_TABLE] = [32, 20 << 20];
 /** The marker of a ZIP's last record, and how far from a file's end Java finds it. */
 const [ZIP_END, ZIP_REACH] = [0x06054b50, 66 << 10];
+/** The markers of a ZIP's other records. */
+const [ZIP_END64, ZIP_LOCATOR, ZIP_ENTRY, ZIP_LOCAL] = [0x06064b50, 0x07064b50, 0x02014b50, 0x04034b50];
+const MOST_ZIP_ENTRIES = 1 << 17;
 const PIECE = 1 << 20;
 const INSTALLER = /^8[246]100c0000000000c000000000000046$/;
 /** Names are UTF-16LE as hex, which sorts as Authenticode does. */
@@ -35,7 +38,7 @@ function tableOf(blob) {
  */
 function chains(sectors, size, table) {
   const taken = new Uint8Array(Math.ceil(sectors.size / size));
-  const [heads, places] = [new Uint32Array(taken.length), new Uint32Array(taken.length)];
+  const [heads, places, starts] = [new Uint32Array(taken.length), new Uint32Array(taken.length), new Uint32Array(taken.length)];
   /** @param {number} first */
   function join(first) {
     const runs = [];
@@ -44,6 +47,7 @@ function chains(sectors, size, table) {
       taken[at] = 1;
       heads[at] = first;
       places[at] = place++;
+      starts[at] = start;
       next = table.number(4 * at);
       if (next === at + 1) continue;
       runs.push(sectors.slice(start * size, (at + 1) * size));
@@ -51,10 +55,13 @@ function chains(sectors, size, table) {
     }
     return new Blob(runs);
   }
-  /** Returns the first sector of the chain that has a byte, and the byte's offset in that chain. @param {number} offset */
-  function find(offset) {
-    const at = Math.floor(offset / size);
-    return taken[at] ? { first: heads[at], offset: places[at] * size + (offset % size) } : undefined;
+  /**
+   * Returns the first sector of the chain that has these bytes in one run, and their offset in that chain.
+   * @param {number} offset @param {number} length
+   */
+  function find(offset, length) {
+    const [at, last] = [Math.floor(offset / size), Math.floor((offset + length - 1) / size)];
+    return taken[at] && taken[last] && starts[at] === starts[last] ? { first: heads[at], offset: places[at] * size + (offset % size) } : undefined;
   }
   return { join, find, last: () => taken.lastIndexOf(1) };
 }
@@ -113,15 +120,15 @@ async function openCompound(file) {
     const length = sizeOf(entry);
     return length ? partOf((length < MINI_BELOW ? mini.join : chain)(entry.number(START)), 0, length) : new Blob();
   }
-  /** Returns a test for the file's offsets that belong to these streams. @param {Fields[]} streams */
+  /** Returns a test for the file's ranges that are one run of one of these streams. @param {Fields[]} streams */
   function within(streams) {
     const lengths = new Map(streams.filter(sizeOf).map((entry) => [`${sizeOf(entry) < MINI_BELOW} ${entry.number(START)}`, sizeOf(entry)]));
-    return (/** @type {number} */ offset) => {
-      const outer = large.find(offset - size);
+    return (/** @type {number} */ offset, /** @type {number} */ length) => {
+      const outer = large.find(offset - size, length);
       if (!outer) return false;
       const isMini = sizeOf(root) > 0 && outer.first === root.number(START);
-      const found = isMini ? mini.find(outer.offset) : outer;
-      return found !== undefined && found.offset < (lengths.get(`${isMini} ${found.first}`) ?? 0);
+      const found = isMini ? mini.find(outer.offset, length) : outer;
+      return found !== undefined && found.offset + length <= (lengths.get(`${isMini} ${found.first}`) ?? 0);
     };
   }
   return { root, entryAt, dataOf, within, rest: () => sectors.slice((Math.max(last, large.last()) + 1) * size) };
@@ -134,13 +141,50 @@ async function requireZeros(rest) {
   }
 }
 
-/** @param {Blob} file @param {(offset: number) => boolean} isSigned */
-async function requireNoHiddenZip(file, isSigned) {
+/**
+ * Requires that each directory and entry that a ZIP reader would find is one run of signed bytes.
+ * @param {Blob} file @param {(offset: number, length: number) => boolean} isRun
+ */
+async function requireNoHiddenZip(file, isRun) {
+  const requireSigned = (/** @type {boolean} */ holds) => requireIntact(holds, 'it holds a ZIP or JAR in bytes that no signature covers');
+  let entries = 0;
+  /** @param {number} at @param {number} marker @param {number} length */
+  async function recordAt(at, marker, length) {
+    if (at < 0 || at + length > file.size) return undefined;
+    const fields = await fieldsOf(file.slice(at, at + length));
+    return fields.number(0) === marker ? fields : undefined;
+  }
+  /** @param {number} directory @param {number} end @param {number} base */
+  async function checkEntries(directory, end, base) {
+    for (let at = directory; at < end;) {
+      const entry = await recordAt(at, ZIP_ENTRY, 46);
+      if (!entry) return;
+      requireIntact(++entries <= MOST_ZIP_ENTRIES, 'it ends in a ZIP with too many entries');
+      const [size, offset] = [entry.number(20), entry.number(42)];
+      requireSigned(offset !== 0xffffffff);
+      const local = await recordAt(base + offset, ZIP_LOCAL, 30);
+      if (local) requireSigned(isRun(base + offset, 30 + local.number(26, 2) + local.number(28, 2) + size));
+      at += 46 + entry.number(28, 2) + entry.number(30, 2) + entry.number(32, 2);
+    }
+  }
+  /** @param {number} end */
+  async function checkArchive(end) {
+    requireSigned(isRun(end, 4));
+    const last = await recordAt(end, ZIP_END, 22);
+    if (!last) return;
+    const locator = await recordAt(end - 20, ZIP_LOCATOR, 20);
+    if (locator) requireSigned(!await recordAt(locator.number(8, 8), ZIP_END64, 4));
+    const [size, offset] = [last.number(12), last.number(16)];
+    for (const directory of [end - size, offset]) {
+      if (!await recordAt(directory, ZIP_ENTRY, 46)) continue;
+      requireSigned(directory < end && isRun(directory, end + 22 - directory));
+      await checkEntries(directory, end, directory - offset);
+    }
+  }
   const start = Math.max(0, file.size - ZIP_REACH);
   const tail = await fieldsOf(file.slice(start));
   for (let at = 0; at + 4 <= tail.bytes.length; at++) {
-    const harmless = tail.number(at) !== ZIP_END || [0, 1, 2, 3].every((i) => isSigned(start + at + i));
-    requireIntact(harmless, 'it holds a ZIP or JAR in bytes that no signature covers');
+    if (tail.number(at) === ZIP_END) await checkArchive(start + at);
   }
 }
 

@@ -18,12 +18,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.client.FileFormat;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.authenticode.AuthenticodeFormat;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,8 +36,12 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.regex.Pattern;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
 import net.jsign.DigestAlgorithm;
 import net.jsign.Signable;
 import org.apache.poi.poifs.filesystem.POIFSFileSystem;
@@ -286,5 +292,77 @@ class AuthenticodeTest {
       Path input = file(out.toByteArray());
       FORMAT.verify(input, sign(FORMAT, KEY, input), PUBLIC);
     }
+  }
+
+  /** Returns an installer whose last stream is a ZIP with one uncompressed file of letters. */
+  private Path installerWithZip(int letters) throws IOException {
+    ByteArrayOutputStream zip = new ByteArrayOutputStream();
+    try (ZipOutputStream entries = new ZipOutputStream(zip)) {
+      entries.setLevel(0);
+      entries.putNextEntry(new ZipEntry("letters"));
+      entries.write("a".repeat(letters).getBytes(StandardCharsets.US_ASCII));
+    }
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (POIFSFileSystem msi = new POIFSFileSystem(new ByteArrayInputStream(sample("setup.msi")))) {
+      msi.createDocument(new ByteArrayInputStream(zip.toByteArray()), "library");
+      msi.writeFilesystem(out);
+    }
+    return file(out.toByteArray());
+  }
+
+  /** Moves a sector from the middle of a chain to the file's end, and fills its place with X. */
+  private static byte[] moved(byte[] msi, int sector) {
+    ByteBuffer all = ByteBuffer.allocate(msi.length + 512).order(ByteOrder.LITTLE_ENDIAN).put(msi);
+    all.put(msi, (sector + 1) * 512, 512);
+    Arrays.fill(all.array(), (sector + 1) * 512, (sector + 2) * 512, (byte) 'X');
+    int table = (all.getInt(76) + 1) * 512;
+    int last = msi.length / 512 - 1;
+    all.putInt(table + 4 * last, all.getInt(table + 4 * sector));
+    return all.putInt(table + 4 * (sector - 1), last).putInt(table + 4 * sector, -1).array();
+  }
+
+  private static int sectorOf(byte[] msi, String text) {
+    return new String(msi, StandardCharsets.ISO_8859_1).indexOf(text) / 512 - 1;
+  }
+
+  @Test
+  void anInstallerMayEmbedAZipThatItsTablesInterrupt() throws IOException {
+    for (int letters : List.of(10, 3000, 9000, 70_000, 300_000)) {
+      Path input = installerWithZip(letters);
+      assertThat(verdict(sign(FORMAT, KEY, input))).doesNotContain("unused");
+    }
+  }
+
+  @Test
+  void anEmbeddedZipCannotBeRearrangedAroundUnsignedContent() throws IOException {
+    Path input = installerWithZip(9000);
+    byte[] signed = Files.readAllBytes(sign(FORMAT, KEY, input));
+    Path changed = file(moved(signed, sectorOf(signed, "a".repeat(100)) + 3));
+    try (ZipFile zip = new ZipFile(changed.toFile())) {
+      assertThat(zip.getInputStream(zip.getEntry("letters")).readAllBytes()).contains('X');
+    }
+    assertThatThrownBy(() -> FORMAT.verify(input, changed, PUBLIC))
+        .hasMessageContaining("ZIP or JAR");
+  }
+
+  @Test
+  void signingErasesFreeSectorsAndVerifyingNamesDataInThem() throws IOException {
+    byte[] plain = Files.readAllBytes(installerWithZip(9000));
+    plain[new String(plain, StandardCharsets.ISO_8859_1).lastIndexOf("PK\5\6")] = 0;
+    int sector = sectorOf(plain, "a".repeat(100)) + 3;
+    // The signature reuses some of the free sectors.
+    for (int i = 10; i >= 0; i--) {
+      plain = moved(plain, sector + i);
+    }
+    Path edited = file(plain);
+    byte[] signed = Files.readAllBytes(sign(FORMAT, KEY, edited));
+    assertThat(new String(signed, StandardCharsets.ISO_8859_1).contains("XXXXXXXX")).isFalse();
+    assertThat(verdict(file(signed))).doesNotContain("unused");
+    signed[(sector + 11) * 512] = 1;
+    assertThat(verdict(file(signed))).contains("unsigned data in 1 of");
+  }
+
+  private static String verdict(Path signed) throws IOException {
+    return new AuthenticodeFormat().verify(Optional.empty(), signed, PUBLIC, Map.of());
   }
 }

@@ -213,7 +213,10 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
   public String verify(
       Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
       throws IOException {
-    return "good Authenticode signature (" + SignedBinary.verify(signature, document, key) + ")";
+    return "good Authenticode signature ("
+        + SignedBinary.verify(signature, document, key)
+        + ")"
+        + SignedBinary.leftovers(signature);
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.channels.FileChannel;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -102,7 +103,28 @@ final class CompoundFile {
     file.copy(offset(table.end()), file.size(), this::requireZeros);
   }
 
-  /** Free sectors between others are not checked: editing a file leaves old data in those. */
+  /** Returns the sectors that hold data and are in no chain. Editing a file leaves such sectors. */
+  BitSet leftovers() throws IOException {
+    BitSet found = new BitSet();
+    ByteBuffer zeros = ByteBuffer.allocate(sectorBytes);
+    for (int sector = 0; sector < table.end(); sector++) {
+      if (!table.isClaimed(sector) && !file.read(offset(sector), sectorBytes).equals(zeros)) {
+        found.set(sector);
+      }
+    }
+    return found;
+  }
+
+  /** Writes zeros over the free sectors in a copy of this file. */
+  void eraseFreeSectors(FileChannel copy) throws IOException {
+    for (int sector : leftovers().stream().filter(table::isFree).toArray()) {
+      ByteBuffer zeros = ByteBuffer.allocate(sectorBytes);
+      while (zeros.hasRemaining()) {
+        copy.write(zeros, offset(sector) + zeros.position());
+      }
+    }
+  }
+
   private void requireZeros(ByteBuffer rest) {
     while (rest.hasRemaining()) {
       if (rest.get() != 0) {

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
@@ -16,11 +15,6 @@ final class MsiPackage implements Binary {
   private static final Pattern CLASS_IDS = Pattern.compile("8[246]100c0000000000c000000000000046");
   private static final String SIGNATURE = key("\005DigitalSignature");
   private static final String EXTENDED_SIGNATURE = key("\005MsiDigitalSignatureEx");
-
-  /** The marker of a ZIP's last record, and how far from a file's end Java finds it. */
-  private static final int ZIP_END = 0x06054b50;
-
-  private static final int ZIP_REACH = 66 * 1024;
 
   private final FileBytes file;
   private final CompoundFile container;
@@ -36,35 +30,11 @@ final class MsiPackage implements Binary {
           "has an extended signature (MsiDigitalSignatureEx), which is not supported",
           "verify or remove that with osslsigncode");
     }
-    requireNoHiddenZip();
+    HiddenZip.refuse(file, container, covered());
   }
 
-  /** Padding, free sectors and the signature's own stream all have room for an unsigned JAR. */
-  private void requireNoHiddenZip() throws IOException {
-    long start = Math.max(0, file.size() - ZIP_REACH);
-    ByteBuffer tail = file.read(start, (int) (file.size() - start));
-    BitSet signed = new BitSet();
-    locate(
-        covered(),
-        (from, until) ->
-            signed.set((int) Math.max(0, from - start), (int) Math.max(0, until - start)));
-    for (int at = 0; at + Integer.BYTES <= tail.limit(); at++) {
-      if (tail.getInt(at) == ZIP_END && signed.nextClearBit(at) < at + Integer.BYTES) {
-        throw file.refused(
-            "holds a ZIP or JAR in bytes that no signature covers",
-            "get the original file, or build it again");
-      }
-    }
-  }
-
-  private void locate(CompoundFile.Storage storage, CompoundFile.Ranges ranges) throws IOException {
-    for (CompoundFile.Node child : storage.children().values()) {
-      if (child instanceof CompoundFile.Data data) {
-        container.locate(data, ranges);
-      } else {
-        locate((CompoundFile.Storage) child, ranges);
-      }
-    }
+  CompoundFile container() {
+    return container;
   }
 
   private CompoundFile.Storage covered() {

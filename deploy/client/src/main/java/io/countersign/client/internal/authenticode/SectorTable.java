@@ -42,6 +42,14 @@ final class SectorTable {
     return count;
   }
 
+  boolean isClaimed(int sector) {
+    return claimed.get(sector);
+  }
+
+  boolean isFree(int sector) {
+    return next(sector) == FREE;
+  }
+
   /** Returns the number of the sector after the last claimed one. */
   int end() {
     return claimed.length();

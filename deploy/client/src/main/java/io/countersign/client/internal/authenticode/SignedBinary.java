@@ -34,13 +34,15 @@ final class SignedBinary {
   /** Fills an empty file with the input, its signatures and a new one. */
   static void write(Path input, ContentInfo signature, Path copy) throws IOException {
     try (FileBytes file = new FileBytes(input)) {
-      if (Binary.of(file) instanceof PeImage image) {
+      Binary binary = Binary.of(file);
+      if (binary instanceof PeImage image) {
         image.writeWith(table(image, file, signature), copy);
         return;
       }
       Embedder embedder = embedder();
       try (FileChannel out = FileChannel.open(copy, StandardOpenOption.WRITE)) {
         file.copyTo(file.size(), out);
+        ((MsiPackage) binary).container().eraseFreeSectors(out);
       }
       try {
         embedder.embed(copy, new CMSSignedData(signature));
@@ -102,6 +104,17 @@ final class SignedBinary {
     throw !own.isEmpty() && own.stream().allMatch(one -> one.hash().isEmpty())
         ? DetachedSignatures.bad("its hash function is not accepted: ask for SHA-256")
         : DetachedSignatures.changed();
+  }
+
+  /** Returns a remark on data in an MSI's unused sectors, or the empty string. */
+  static String leftovers(Path signed) throws IOException {
+    try (FileBytes file = new FileBytes(signed)) {
+      int count =
+          Binary.of(file) instanceof MsiPackage msi ? msi.container().leftovers().cardinality() : 0;
+      return count == 0
+          ? ""
+          : "; the file has unsigned data in " + count + " of its unused sectors";
+    }
   }
 
   private static boolean isFor(StoredSignature signature, Path path) throws IOException {
