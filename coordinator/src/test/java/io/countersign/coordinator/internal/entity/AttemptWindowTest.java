@@ -85,4 +85,33 @@ class AttemptWindowTest {
     }
     assertThat(window.size()).isEqualTo(AttemptWindow.LEAST);
   }
+
+  private void bothAnswered(long amber, long basalt) {
+    window.ended(
+        List.of(
+            new Sample(VOTE, Duration.ofMillis(amber), false, Instant.EPOCH),
+            new Sample(
+                new Kind("basalt", "main", "Voting"),
+                Duration.ofMillis(basalt),
+                false,
+                Instant.EPOCH)),
+        Duration.ofMillis(Math.max(amber, basalt)),
+        /* wanted= */ true);
+  }
+
+  @Test
+  void oneJitteryDeviceDoesNotThrottleTheRing() {
+    for (int i = 0; i < ATTEMPTS; i++) {
+      bothAnswered(5, i % 5 == 0 ? 5 : 1200);
+    }
+    assertThat(window.size()).isEqualTo(64);
+  }
+
+  @Test
+  void followsAStandingQueueAtOneDevice() {
+    for (int i = 0; i < ATTEMPTS; i++) {
+      bothAnswered(5, i < 100 ? 5 : 50 * window.size());
+    }
+    assertThat(window.size()).isBetween(12L, 20L);
+  }
 }
