@@ -241,7 +241,7 @@ public final class LocalPlan {
     if (people.isEmpty()) {
       // From version 5, record 0 has a policy, in which every machine has rules.
       for (Plan.Agent agent : agents) {
-        policy = policy.with(new AccessPolicy.Machine(agent.name(), TrialRules.EVERYTHING, ""));
+        policy = policy.with(new AccessPolicy.Machine(agent.name(), TrialRules.WITH_GRANTS, ""));
       }
       return PlanAccess.of(policy);
     }

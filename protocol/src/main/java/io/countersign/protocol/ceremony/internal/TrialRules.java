@@ -3,13 +3,15 @@ package io.countersign.protocol.ceremony.internal;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.request.Grant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The rules that let a trial ring's machine approver approve every request. */
 public final class TrialRules {
   /**
-   * Allows every request. That takes three rules, because a rule with empty lists does not cover
-   * the admin key, changes of another key, or unwrapping.
+   * Allows every request but a grant. That takes three rules, because a rule with empty lists does
+   * not cover the admin key, changes of another key, or unwrapping.
    */
   public static final List<MachineRule> EVERYTHING =
       List.of(
@@ -17,6 +19,14 @@ public final class TrialRules {
           new MachineRule(List.of(), List.of(RingRecord.SWA), List.of(), List.of(), 0),
           new MachineRule(
               List.of(), List.of(), List.of(Purposes.ADMIN, Purposes.UNWRAP), List.of(), 0));
+
+  /** Allows grants too, as having no rules does in a ring without people. */
+  public static final List<MachineRule> WITH_GRANTS =
+      Stream.concat(
+              EVERYTHING.stream(),
+              Stream.of(
+                  new MachineRule(List.of(), List.of(), List.of(Grant.PURPOSE), List.of(), 0)))
+          .toList();
 
   private TrialRules() {}
 }

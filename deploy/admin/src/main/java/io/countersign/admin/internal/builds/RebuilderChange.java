@@ -14,12 +14,10 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.access.Roster;
-import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -179,10 +177,6 @@ public record RebuilderChange(String key, List<Offered> offers, boolean keepPeop
    * its other keys.
    */
   private static List<MachineRule> unrestricted(AccessPolicy policy) {
-    List<MachineRule> rules = new ArrayList<>(TrialRules.EVERYTHING);
-    if (policy.people().isEmpty()) {
-      rules.add(new MachineRule(List.of(), List.of(), List.of(Grant.PURPOSE), List.of(), 0));
-    }
-    return rules;
+    return policy.people().isEmpty() ? TrialRules.WITH_GRANTS : TrialRules.EVERYTHING;
   }
 }

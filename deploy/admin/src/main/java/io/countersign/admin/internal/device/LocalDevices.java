@@ -18,14 +18,12 @@ import io.countersign.deploy.guard.Destruction;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.AccessPolicy;
-import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.evidence.internal.request.Grant;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,14 +44,6 @@ final class LocalDevices {
   private static final int LONGEST_NAME = 32 - AGENTS_PREFIX.length();
   private static final Duration CARD_VALIDITY = Duration.ofDays(825);
 
-  /** The rules by which a machine approves everything, as those of a trial ring do. */
-  private static final List<MachineRule> EVERYTHING =
-      List.of(
-          rule(List.of(), List.of()),
-          rule(List.of(RingRecord.SWA), List.of()),
-          rule(List.of(), List.of(Purposes.ADMIN, Purposes.UNWRAP)),
-          rule(List.of(), List.of(Grant.PURPOSE)));
-
   private final Ring ring;
   private final Path home;
   private final RingFolder folder;
@@ -62,10 +52,6 @@ final class LocalDevices {
     this.ring = ring;
     this.home = home;
     this.folder = RingFolder.of(home, ring.name());
-  }
-
-  private static MachineRule rule(List<String> keys, List<String> purposes) {
-    return new MachineRule(List.of(), keys, purposes, List.of(), 0);
   }
 
   /**
@@ -142,7 +128,10 @@ final class LocalDevices {
             name, device, node, card.enrolment().userKey(), until, false, List.of()),
         new AccessPolicy.Machine(
             name,
-            ring.policy().machine(like.name()).map(AccessPolicy.Machine::rules).orElse(EVERYTHING),
+            ring.policy()
+                .machine(like.name())
+                .map(AccessPolicy.Machine::rules)
+                .orElse(TrialRules.WITH_GRANTS),
             card.jws()));
   }
 

@@ -9,16 +9,20 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.ceremony.TestRing;
 import io.countersign.deploy.cli.internal.admin.GuardOptions;
 import io.countersign.deploy.cli.internal.demo.DemoProcesses;
+import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.internal.ErasingNotice;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Ring;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -141,5 +145,15 @@ class NewRingOptionsTest {
 
   private RingFolder make(RingPlan plan) throws Exception {
     return TestRing.make(home, plan);
+  }
+
+  @Test
+  void aTrialsMachinesApproveGrantsAtRecordVersionSix() throws Exception {
+    var plain =
+        LocalPlan.fresh(
+            plan(), Optional.of(LocalPlan.Main.fresh(plan())), Instant.now(), LocalPlan.LOOPBACK);
+    assertThat(PlanAccess.of(LocalPlan.startingAt(6, plain)).policy().machines())
+        .isNotEmpty()
+        .allMatch(machine -> machine.rules().stream().anyMatch(rule -> rule.grants("document")));
   }
 }
