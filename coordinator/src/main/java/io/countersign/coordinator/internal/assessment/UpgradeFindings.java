@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.custody.ContinuityKeys;
 import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.internal.record.Safeguards;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,7 @@ final class UpgradeFindings {
       command.add("--oidc-bind-key");
     }
     lacks.add("approvals do not state what was compared, and no key can be limited to formats");
+    AuthorityFacts.keys(ring).forEach(key -> unvalidated(ring, key).ifPresent(lacks::add));
     return Optional.of(
         Finding.of(
             FindingCause.RING_OUTDATED,
@@ -72,5 +74,24 @@ final class UpgradeFindings {
             Step.run(command.toArray(String[]::new))
                 .administered()
                 .onlyIf(String.join(", and ", conditions))));
+  }
+
+  /**
+   * Names the machines of a CA key that never had the limit {@code acme}. The record does not say
+   * which of them are meant to validate, and an older ring lets a validator's node serve other CAs.
+   */
+  private static Optional<String> unvalidated(Ring ring, Ring.KeySet key) {
+    if (Feature.DEDICATED_VALIDATORS.in(ring.formatVersion())
+        || !key.record().purposes().contains("x509")
+        || ring.hadAcmeLimit(key.name())) {
+      return Optional.empty();
+    }
+    List<String> machines =
+        new AcmeTerms(ring, key, ring.policy().limits(key.name())).machineNames();
+    return machines.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "machines may approve certificates of key %s unvalidated (%s; if they are ACME validators, run 'countersign key limits %s --acme server')"
+                .formatted(key.name(), String.join(", ", machines), key.name()));
   }
 }

@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord.PartyEntry;
 import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import org.junit.jupiter.api.Test;
 
@@ -15,6 +16,7 @@ class UpgradeFindingsTest {
     TestRing made = TestRing.of(2, 3);
     TestPeople people = new TestPeople(made);
     Ring ring = made.freshRing();
+    TestPurposes.revise(made, ring, false, "x509", "crl");
     assertThat(UpgradeFindings.of(ring)).isEmpty();
 
     PartyEntry was =
@@ -36,7 +38,8 @@ class UpgradeFindingsTest {
                     "",
                     false)));
     assertThat(UpgradeFindings.of(ring).orElseThrow().sentence())
-        .contains("stolen disk", "countersign ring upgrade");
+        .contains("stolen disk", "countersign ring upgrade")
+        .doesNotContain("key swa");
 
     people.upgrade(ring);
     Finding atFive = UpgradeFindings.of(ring).orElseThrow();
@@ -44,6 +47,10 @@ class UpgradeFindingsTest {
     assertThat(atFive.sentence())
         .contains("what was compared", "ring upgrade --record-version 6")
         .doesNotContain("stolen disk", "lost requester");
+
+    String name = ring.agentsOf("device-1").get(0).name();
+    assertThat(UpgradeFindings.of(ring).orElseThrow().sentence())
+        .contains("certificates of key main unvalidated", name, "key limits main --acme");
     people.upgrade(ring, 6);
     assertThat(UpgradeFindings.of(ring)).isEmpty();
   }

@@ -73,6 +73,11 @@ public record AcmeTerms(Ring ring, Ring.KeySet key, AccessPolicy.Limits limits) 
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
+  /** Returns the names of the machines that approve the key's certificates. */
+  public List<String> machineNames() {
+    return devices().flatMap(this::machines).map(Ring.Agent::name).distinct().sorted().toList();
+  }
+
   /** Returns the devices at which the machines of these nodes make a quorum. */
   public List<String> devicesServedBy(Collection<String> nodes) {
     return devices()
