@@ -33,7 +33,7 @@ public final class JobCredential {
   /** A cache of parsed credentials, not verified. It is small, because any caller can fill it. */
   private static final Memo<Octets, JobCredential> READ = new Memo<>(31, JobCredential::read);
 
-  /** A cache of proofs that hold. The issuer's key is still looked up on every call. */
+  /** A cache of proofs that hold. A caller is tried against several requesters. */
   static final Memo<Proof, Proof> PROVEN = new Memo<>(127, Proof::verify);
 
   /** An encoded credential and the issuer's modulus in hex, which together decide the proof. */
@@ -50,22 +50,42 @@ public final class JobCredential {
     }
   }
 
+  /** A cache of accepted credentials. Other pinned keys or required claims are another entry. */
+  static final Memo<Match, Match> MATCHED = new Memo<>(127, Match::verify);
+
+  /** An encoded credential with all that decides its acceptance, apart from time. */
+  record Match(Octets credential, OidcIdentity identity, Octets genesis) {
+    private Match verify() {
+      JobCredential job = decode(credential);
+      PROVEN.of(new Proof(credential, job.claims.keyIn(identity)));
+      job.claims.requireFor(identity, audience(identity, genesis, job.key));
+      return this;
+    }
+  }
+
   private final IdentityPublicKey key;
   private final TokenClaims claims;
   private final byte[] proof;
   private final Octets encoded;
 
   JobCredential(IdentityPublicKey key, TokenClaims claims, byte[] proof) {
+    this(key, claims, proof, encode(statement(key, claims), proof));
+  }
+
+  /** Keeps the instance under which it is cached, so that lookups compare no bytes. */
+  private JobCredential(IdentityPublicKey key, TokenClaims claims, byte[] proof, Octets encoded) {
     this.key = key;
     this.claims = claims;
     this.proof = proof;
-    Octets statement = statement(key, claims);
-    this.encoded =
-        Octets.of(
-            ByteBuffer.allocate(statement.length() + proof.length)
-                .put(statement.asBuffer())
-                .put(proof)
-                .array());
+    this.encoded = encoded;
+  }
+
+  private static Octets encode(Octets statement, byte[] proof) {
+    return Octets.of(
+        ByteBuffer.allocate(statement.length() + proof.length)
+            .put(statement.asBuffer())
+            .put(proof)
+            .array());
   }
 
   static JobCredential decode(Octets encoded) {
@@ -77,7 +97,7 @@ public final class JobCredential {
     try {
       IdentityPublicKey key = IdentityPublicKey.fromSpki(take(in, KEY_BYTES));
       TokenClaims claims = new TokenClaims(take(in, in.getChar()), take(in, in.getChar()));
-      return new JobCredential(key, claims, take(in, in.remaining()));
+      return new JobCredential(key, claims, take(in, in.remaining()), encoded);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       throw new EvidenceException(TokenClaims.MALFORMED, MALFORMED);
     }
@@ -136,8 +156,7 @@ public final class JobCredential {
 
   /** Verifies issuer, proof, audience and required claims. The caller judges the time. */
   void verify(OidcIdentity identity, Octets genesis) {
-    PROVEN.of(new Proof(encoded, claims.keyIn(identity)));
-    claims.requireFor(identity, audience(identity, genesis, key));
+    MATCHED.of(new Match(encoded, identity, genesis));
   }
 
   Jws sign(String type, Record payload, Jws.Signer signer) {

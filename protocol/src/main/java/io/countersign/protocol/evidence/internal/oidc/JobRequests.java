@@ -38,6 +38,10 @@ public final class JobRequests {
   /** A cache of the checks that depend on nothing but the request. */
   static final Memo<SignedRequest, Signer> SIGNERS = new Memo<>(255, Signer::verify);
 
+  /** A cache of jobs' parsed requests, not verified. Each entry brings its batch's long request. */
+  private static final Memo<String, Jws> PARSED =
+      new Memo<>(127, text -> Jws.parse(text, SigningRequest.TYPE, MAX_CHARS));
+
   private JobRequests() {}
 
   /**
@@ -70,8 +74,9 @@ public final class JobRequests {
 
   /** Parses the JWS of any request. Only a job's may exceed {@link SignedRequest#MAX_CHARS}. */
   public static Jws parse(String text) {
-    return Jws.parse(
-        text, SigningRequest.TYPE, text.startsWith(START) ? MAX_CHARS : SignedRequest.MAX_CHARS);
+    return text.startsWith(START)
+        ? PARSED.of(text)
+        : Jws.parse(text, SigningRequest.TYPE, SignedRequest.MAX_CHARS);
   }
 
   /** Returns true if only {@link #verify} can accept this request. */

@@ -116,15 +116,17 @@ public final class TokenClaims {
    * @throws EvidenceException {@code oidc:expired}, {@code oidc:not-yet}
    */
   public void requireValidAt(long second) {
-    require(
-        second < expires(),
-        "oidc:expired",
-        "the token expired at " + Instant.ofEpochSecond(expires()) + ": get a new one");
+    if (second >= expires()) {
+      throw new EvidenceException(
+          "oidc:expired",
+          "the token expired at " + Instant.ofEpochSecond(expires()) + ": get a new one");
+    }
     long start = Math.max(claims.path("iat").asLong(), claims.path("nbf").asLong());
-    require(
-        second >= start - SignedRequest.CLOCK_SKEW_SECONDS,
-        "oidc:not-yet",
-        "the token is valid from " + Instant.ofEpochSecond(start) + ": check the clocks");
+    if (second < start - SignedRequest.CLOCK_SKEW_SECONDS) {
+      throw new EvidenceException(
+          "oidc:not-yet",
+          "the token is valid from " + Instant.ofEpochSecond(start) + ": check the clocks");
+    }
   }
 
   /** Returns the pinned modulus under which the token must be signed, in hex. */

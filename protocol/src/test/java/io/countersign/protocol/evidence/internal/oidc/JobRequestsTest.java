@@ -332,6 +332,7 @@ class JobRequestsTest {
   @Test
   void verifiesOneProofForAJobAndOneSignatureForARequest() throws Exception {
     MockIssuer.Job job = ISSUER.job(ring, now, Map.of());
+    long matches = JobCredential.MATCHED.computed();
     long proofs = JobCredential.PROVEN.computed();
     long signatures = JobRequests.SIGNERS.computed();
 
@@ -342,6 +343,7 @@ class JobRequestsTest {
     }
 
     assertThat(JobCredential.PROVEN.computed() - proofs).isOne();
+    assertThat(JobCredential.MATCHED.computed() - matches).isOne();
     assertThat(JobRequests.SIGNERS.computed() - signatures).isEqualTo(20);
   }
 
