@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLEngine;
 
@@ -34,6 +35,8 @@ final class ServedRing implements AutoCloseable {
   final TestRing made = TestRing.of(2, 3);
   final RecordTaker.Keeper records = new Kept();
   final RingAccess access;
+  final int port;
+  final AtomicInteger connections = new AtomicInteger();
   private final ActorTestKit kit;
 
   private final class Kept implements RecordTaker.Keeper {
@@ -71,11 +74,12 @@ final class ServedRing implements AutoCloseable {
     Path passphrase = folder.resolve("passphrase");
     DurableFiles.create(keystore, made.keystore(TestRing.REQUESTER, "passphrase".toCharArray()));
     DurableFiles.create(passphrase, "passphrase".getBytes(StandardCharsets.UTF_8));
+    port = serve(ring, between);
     access =
         new RingAccess(
             folder,
             TestRing.REQUESTER,
-            Map.of(TestRing.COORDINATOR, "127.0.0.1:" + serve(ring, between)),
+            Map.of(TestRing.COORDINATOR, "127.0.0.1:" + port),
             made.freshRing(),
             new RecordFiles(folder.resolve("ring.jws")),
             TlsKeys.read(keystore, passphrase),
@@ -112,6 +116,7 @@ final class ServedRing implements AutoCloseable {
   }
 
   private SSLEngine engine() {
+    connections.incrementAndGet();
     SSLEngine engine = made.tls(TestRing.COORDINATOR).createSSLEngine();
     engine.setUseClientMode(false);
     engine.setWantClientAuth(true);

@@ -82,17 +82,7 @@ public final class CoordinatorConnection {
 
   /** Prepares such a connection, on which an answer of over {@code maxAnswer} bytes fails. */
   public CoordinatorConnection(String coordinator, String address, SSLContext tls, int maxAnswer) {
-    this(coordinator, address, tls, maxAnswer, request -> List.of());
-  }
-
-  /** Prepares a CI job's connection, whose function gives each call's {@link JobCall#HEADER}. */
-  public CoordinatorConnection(
-      String coordinator,
-      String address,
-      SSLContext tls,
-      int maxAnswer,
-      Function<HttpRequest, List<String>> jobCall) {
-    this.jobCall = jobCall;
+    this.jobCall = request -> List.of();
     this.maxAnswer = maxAnswer;
     this.coordinator = coordinator;
     this.requester = null;
@@ -104,14 +94,29 @@ public final class CoordinatorConnection {
 
   /** Prepares a connection to the same coordinator, whose calls a relay sends. */
   public CoordinatorConnection(CoordinatorConnection to, Relay relay) {
+    this(to, relay, to.jobCall);
+  }
+
+  private CoordinatorConnection(
+      CoordinatorConnection to,
+      @Nullable Relay relay,
+      Function<HttpRequest, List<String>> jobCall) {
     this.coordinator = to.coordinator;
     this.requester = null;
     this.parameters = to.parameters;
     this.base = to.base;
     this.maxAnswer = to.maxAnswer;
-    this.jobCall = to.jobCall;
+    this.jobCall = jobCall;
     this.http = to.http;
     this.relay = relay;
+  }
+
+  /**
+   * Returns a CI job's connection over the same sockets. The function gives each call's {@link
+   * JobCall#HEADER}.
+   */
+  public CoordinatorConnection signing(Function<HttpRequest, List<String>> jobCall) {
+    return new CoordinatorConnection(this, null, jobCall);
   }
 
   /** A sender that adds its own credentials to each call. */

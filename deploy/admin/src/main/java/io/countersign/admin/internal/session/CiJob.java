@@ -7,21 +7,19 @@ import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.Coordinators;
 import io.countersign.client.internal.JobTokens;
 import io.countersign.deploy.config.internal.ConnectionFile;
-import io.countersign.deploy.tls.CardTls;
 import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.oidc.IdToken;
 import io.countersign.protocol.evidence.internal.oidc.JobCall;
 import io.countersign.protocol.evidence.internal.oidc.JobCredential;
-import io.countersign.protocol.offline.EvidenceFile;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import javax.net.ssl.SSLContext;
 
 /** A CI job's temporary key, with the credential of its latest token. */
 final class CiJob implements JobTokens {
@@ -29,6 +27,7 @@ final class CiJob implements JobTokens {
   private static final long MARGIN_SECONDS = 30;
 
   private final ConnectionFile file;
+  private final JobLinks links;
   private final Tokens tokens;
   private final IdentitySigner key;
   private volatile Proved proved;
@@ -48,13 +47,14 @@ final class CiJob implements JobTokens {
     this.file = file;
     this.tokens = tokens;
     this.key = key;
-    this.proved = prove(file, IdToken.parse(tokens.of(key.publicKey()).strip()), key);
+    this.links = new JobLinks(file);
+    this.proved = prove(links, IdToken.parse(tokens.of(key.publicKey()).strip()), key);
   }
 
-  private static Proved prove(ConnectionFile file, IdToken token, IdentitySigner key)
+  private static Proved prove(JobLinks links, IdToken token, IdentitySigner key)
       throws InterruptedException {
     token.claims().requireValidAt(Instant.now().getEpochSecond());
-    return new Proved(token, IdToken.credential(token, moduli(file), key.publicKey()));
+    return new Proved(token, IdToken.credential(token, moduli(links), key.publicKey()));
   }
 
   IdToken token() {
@@ -76,7 +76,7 @@ final class CiJob implements JobTokens {
       return;
     }
     try {
-      proved = prove(file, IdToken.parse(tokens.of(key.publicKey()).strip()), key);
+      proved = prove(new JobLinks(file), IdToken.parse(tokens.of(key.publicKey()).strip()), key);
     } catch (EvidenceException e) {
       throw new ClientException(
           "token-expired",
@@ -87,13 +87,18 @@ final class CiJob implements JobTokens {
     }
   }
 
-  CoordinatorConnection connect(
-      String coordinator, String address, SSLContext tls, String requester) {
-    return new CoordinatorConnection(
-        coordinator,
-        address,
-        tls,
-        EvidenceFile.MAX_OCTETS,
+  /** Returns the coordinators of the connection file, for reading the records. */
+  Coordinators recordSources() {
+    return new Coordinators(links.byFile().stream().map(link -> signing(link, "")).toList());
+  }
+
+  CoordinatorConnection connect(Ring ring, String coordinator, String address, String requester) {
+    return signing(links.byRing(ring, coordinator, address), requester);
+  }
+
+  private CoordinatorConnection signing(CoordinatorConnection link, String requester) {
+    String coordinator = link.coordinator();
+    return link.signing(
         request -> {
           URI uri = request.uri();
           String target =
@@ -109,15 +114,8 @@ final class CiJob implements JobTokens {
         });
   }
 
-  private static List<String> moduli(ConnectionFile file) throws InterruptedException {
-    Coordinators anonymous =
-        new Coordinators(
-            file.coordinators().stream()
-                .map(
-                    one ->
-                        new CoordinatorConnection(
-                            one.name(), one.api().toString(), CardTls.pinnedTo(one.tlsKey())))
-                .toList());
+  private static List<String> moduli(JobLinks links) throws InterruptedException {
+    Coordinators anonymous = new Coordinators(links.byFile());
     try {
       return Json.readIgnoringUnknown(
               "api", anonymous.get("/v1/oidc-keys", Duration.ZERO), Keys.class)

@@ -11,7 +11,6 @@ import io.countersign.client.internal.OidcIssuer;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.deploy.config.internal.TextFile;
-import io.countersign.deploy.tls.CardTls;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
@@ -27,7 +26,6 @@ import io.countersign.protocol.internal.record.TrustAnchor;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -197,9 +195,7 @@ public record OidcSession(RingAccess access, Listener listener) implements Signi
             requester,
             addresses,
             ring,
-            (name, address) ->
-                job.connect(
-                    name, address, CardTls.pinnedBy(ring, name, Clock.systemUTC()), requester),
+            (name, address) -> job.connect(ring, name, address, requester),
             job,
             job.key()),
         listener);
@@ -241,14 +237,7 @@ public record OidcSession(RingAccess access, Listener listener) implements Signi
   }
 
   private static Ring fetchRing(ConnectionFile file, CiJob job) throws InterruptedException {
-    Coordinators api =
-        new Coordinators(
-            file.coordinators().stream()
-                .map(
-                    one ->
-                        job.connect(
-                            one.name(), one.api().toString(), CardTls.pinnedTo(one.tlsKey()), ""))
-                .toList());
+    Coordinators api = job.recordSources();
     Ring ring = TrustAnchor.of(file.genesis()).verify(List.of(record(api, 0)));
     boolean pinned = false;
     try {

@@ -1,0 +1,60 @@
+package io.countersign.admin.internal.session;
+
+import io.countersign.client.internal.CoordinatorConnection;
+import io.countersign.deploy.config.internal.ConnectionFile;
+import io.countersign.deploy.tls.CardTls;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Clock;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * A CI job's connections. One TLS handshake serves the issuers' keys, the records and the requests,
+ * if the verified record pins the key that the connection file names.
+ */
+final class JobLinks {
+  private final Map<ConnectionFile.Coordinator, CoordinatorConnection> links =
+      new LinkedHashMap<>();
+  private final AtomicReference<Optional<Ring>> verified = new AtomicReference<>(Optional.empty());
+
+  JobLinks(ConnectionFile file) {
+    for (ConnectionFile.Coordinator one : file.coordinators()) {
+      links.put(
+          one,
+          new CoordinatorConnection(
+              one.name(),
+              one.api().toString(),
+              CardTls.pinnedUntil(one.tlsKey(), verified::get, one.name(), Clock.systemUTC())));
+    }
+  }
+
+  /** Returns the connections that trust the file, for calls before the records are verified. */
+  List<CoordinatorConnection> byFile() {
+    return List.copyOf(links.values());
+  }
+
+  /** Returns a connection that trusts only what the ring pins. */
+  CoordinatorConnection byRing(Ring ring, String name, String address) {
+    verified.set(Optional.of(ring));
+    for (var link : links.entrySet()) {
+      ConnectionFile.Coordinator one = link.getKey();
+      if (one.name().equals(name) && one.api().toString().equals(address) && pins(ring, one)) {
+        return link.getValue();
+      }
+    }
+    return new CoordinatorConnection(
+        name, address, CardTls.pinnedBy(ring, name, Clock.systemUTC()));
+  }
+
+  private static boolean pins(Ring ring, ConnectionFile.Coordinator one) {
+    return ring.party(one.name())
+        .filter(party -> party.role() == Role.COORDINATOR && !party.revoked())
+        .map(party -> Octets.of(party.tls().getPublicKey().getEncoded()).sha256())
+        .equals(Optional.of(one.tlsKey()));
+  }
+}
