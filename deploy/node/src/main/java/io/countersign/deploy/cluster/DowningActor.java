@@ -44,7 +44,8 @@ final class DowningActor extends AbstractActorWithTimers {
       getContext().getSystem().settings().setup().get(RingSetup.class);
 
   private final RemovalNotices notices =
-      new RemovalNotices(sender -> ring.map(r -> r.isCoordinator(sender)).orElse(true));
+      ring.map(RemovalNotices::new)
+          .orElseGet(() -> new RemovalNotices(sender -> true, Address::toString));
 
   private enum Tick {
     TICK

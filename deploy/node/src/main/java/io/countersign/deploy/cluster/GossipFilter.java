@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The check of gossip that removes or demotes a member.
  *
- * <p>It is believed from that member, from a coordinator or from two nodes. Any single node is
+ * <p>It is believed from that member, from a coordinator or from two sites. Any single node is
  * believed if this node finds the member restarted or silent: a ring's only coordinator rejoins
  * through a node that downs its previous incarnation. Rejecting honest gossip only delays it,
  * because Akka repeats gossip until every member has seen it. Used by one thread at a time.
@@ -110,7 +110,7 @@ final class GossipFilter {
   /** The evidence that one member is gone. Times are readings of {@link System#nanoTime}. */
   private final class Claim {
     private final UniqueAddress node;
-    private final RemovalNotices notices = new RemovalNotices(ring::isCoordinator);
+    private final RemovalNotices notices = new RemovalNotices(ring);
     private long nextWarning = System.nanoTime() + WARNING_INTERVAL.toNanos();
     private volatile long silentUntil = System.nanoTime();
     private volatile boolean probing;

@@ -9,28 +9,35 @@ import akka.remote.artery.Association;
 import akka.remote.artery.Quarantined;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * The rule for believing that a node was removed from the cluster. Any member can send such a
- * notice, though only in its own name ({@link FrameFilter}). So it takes a coordinator, or two
- * nodes: a ring's only coordinator can hear it from no other. Not thread-safe.
+ * notice, though only in its own name ({@link FrameFilter}). So it takes a coordinator, or nodes at
+ * two sites: a ring's only coordinator can hear it from no other. Not thread-safe.
  */
 final class RemovalNotices {
   private static final int WITNESSES = 2;
 
   private final Predicate<Address> isCoordinator;
-  private final Set<Address> senders = new HashSet<>();
+  private final Function<Address, String> siteOf;
+  private final Set<String> sites = new HashSet<>();
 
   /** What to do about a notice. */
   enum Verdict {
     BELIEVE,
-    /** One node says so, for the first time. */
+    /** One site says so, for the first time. */
     WARN,
     IGNORE
   }
 
-  RemovalNotices(Predicate<Address> isCoordinator) {
+  RemovalNotices(RingSetup ring) {
+    this(ring::isCoordinator, ring::siteOf);
+  }
+
+  RemovalNotices(Predicate<Address> isCoordinator, Function<Address, String> siteOf) {
+    this.siteOf = siteOf;
     this.isCoordinator = isCoordinator;
   }
 
@@ -50,8 +57,8 @@ final class RemovalNotices {
   }
 
   Verdict from(Address sender) {
-    boolean first = senders.add(sender);
-    if (isCoordinator.test(sender) || senders.size() >= WITNESSES) {
+    boolean first = sites.add(siteOf.apply(sender));
+    if (isCoordinator.test(sender) || sites.size() >= WITNESSES) {
       return Verdict.BELIEVE;
     }
     return first ? Verdict.WARN : Verdict.IGNORE;

@@ -5,8 +5,11 @@ import akka.actor.setup.Setup;
 import akka.actor.typed.ActorSystem;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.record.RingSites;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * State that a node's cluster actors share through the actor system's setup: the ring's
@@ -76,6 +79,33 @@ public final class RingSetup extends Setup {
   boolean isCoordinator(Address address) {
     String there = address.getHost().orElse("") + ":" + address.getPort().orElse(0);
     return ring.inForce(Role.COORDINATOR).stream().anyMatch(p -> p.address().equals(there));
+  }
+
+  /**
+   * Returns a name that is equal for the nodes that one theft would take: those of a site, or of a
+   * host. Other nodes on a coordinator's host count singly, as in a local ring, because a thief
+   * there has the coordinator too.
+   */
+  String siteOf(Address address) {
+    String host = address.getHost().orElse("") + ":";
+    String there = host + address.getPort().orElse(0);
+    Ring now = ring.snapshot();
+    boolean besideCoordinator =
+        now.inForce(Role.COORDINATOR).stream().anyMatch(p -> p.address().startsWith(host));
+    return siteWith(now, there::equals)
+        .or(() -> siteWith(now, other -> other.startsWith(host)))
+        .orElse(besideCoordinator ? there : host);
+  }
+
+  private static Optional<String> siteWith(Ring ring, Predicate<String> address) {
+    return RingSites.names(ring).stream()
+        .filter(
+            site ->
+                RingSites.nodes(ring, site).stream()
+                    .flatMap(node -> ring.party(node).stream())
+                    .map(Ring.Party::address)
+                    .anyMatch(address))
+        .findFirst();
   }
 
   /** Returns true if the address belongs to a revoked party, and to no successor. */
