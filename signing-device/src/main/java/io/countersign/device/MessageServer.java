@@ -58,7 +58,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Each sender's messages stay in order, because the device rejects a late one as a replay.
- * Urgency therefore decides only which messages are refused here; the device reorders them.
+ * Urgency therefore decides only which messages are refused here; the device reorders them. A
+ * message that stops signing gets ahead of a long queue by having its attempts turned away.
  */
 public final class MessageServer {
   private static final Set<Role> ADMITTED = Set.of(Role.COORDINATOR);
@@ -362,6 +363,14 @@ public final class MessageServer {
   }
 
   private void toDevice(DeviceQueue.Waiting next) {
+    if (next.isStop()) {
+      for (DeviceQueue.Waiting late : line.displacedBy(next, monotonic())) {
+        Subject about = late.about();
+        endpoint.send(
+            late.from(),
+            new ServerProtocol.TurnedAway(about.request(), about.attempt(), check.displaced()));
+      }
+    }
     line.add(next);
     pump();
   }

@@ -150,6 +150,33 @@ class MessageServerTest {
   }
 
   @Test
+  void aVetoPassesAFullQueueAndTheAttemptsBeforeItAreTurnedAway() throws Exception {
+    link.slow = true;
+    int most = DeviceLimits.DEFAULT.messagesInWork();
+    for (int attempt = 1; attempt < most; attempt++) {
+      pass(prove(attempt), inner(prove(attempt)));
+    }
+    DeviceProtocol probe = new DeviceProtocol.Probe(1);
+    SealedEnvelope kept = inner(probe);
+    pass(probe, kept);
+    assertThat(receive(ServerState.class).waiting()).isEqualTo(most);
+    DeviceProtocol veto = new DeviceProtocol.Veto(REQUEST, "a.b.c", "d.e.f");
+    SealedEnvelope stop = inner(veto);
+    pass(veto, stop);
+
+    for (int attempt = 2; attempt < most; attempt++) {
+      assertThat(receive(TurnedAway.class).attempt()).isEqualTo(attempt);
+    }
+    link.slow = false;
+    link.sent.clear();
+    link.untaken.remove().complete(true);
+    assertThat(link.sent.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(kept);
+    assertThat(link.sent.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)).isEqualTo(stop);
+    pass(probe, inner(probe));
+    assertThat(receive(ServerState.class).waiting()).isLessThanOrEqualTo(2);
+  }
+
+  @Test
   void appliesARangeInOrderAndSkipsTheRecordsThatItHas() throws Exception {
     Ring ahead = RING.freshRing();
     List<String> records = new ArrayList<>();

@@ -9,12 +9,15 @@ import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.wire.SealedEnvelope;
 import io.countersign.protocol.wire.ServerProtocol.Urgency;
 import io.countersign.protocol.wire.Subject;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,12 @@ public final class DeviceQueue {
   /** Extra slots for probes, so that a full queue does not look like a dead device. */
   private static final int KEPT_FOR_PROBES = 8;
 
+  /** Extra slots for messages that stop signing, beyond those for probes. */
+  private static final int KEPT_FOR_STOPS = 8;
+
+  /** The most messages of attempts behind which a stop waits. */
+  private static final int SHORT_QUEUE = 8;
+
   /** Size limit of a probe. It fits the largest message of log checkpoints, with a margin. */
   public static final int PROBE_BYTES_MAX = 12 * 1024;
 
@@ -40,6 +49,7 @@ public final class DeviceQueue {
   private final SenderQuota places;
   private final Map<String, Integer> probes = new HashMap<>();
   private final Queue<Waiting> recorded = new ArrayDeque<>();
+  private final RateLimiter displacements = new RateLimiter(1, 1);
   private @Nullable Waiting onLink;
 
   /**
@@ -49,6 +59,11 @@ public final class DeviceQueue {
    * @param about the request and attempt that the sender says it concerns
    */
   public record Waiting(String from, Urgency urgency, Subject about, SealedEnvelope message) {
+    /** Returns true for a message that stops signing: no other has an id but no attempt. */
+    public boolean isStop() {
+      return about.request().length() > 0 && about.attempt() == 0;
+    }
+
     private long bytes() {
       return InboundBudget.cost(message);
     }
@@ -82,6 +97,8 @@ public final class DeviceQueue {
     int bytes = limits.octetsInWork();
     if (next.urgency() == Urgency.PROBE) {
       messages += KEPT_FOR_PROBES;
+    } else if (next.isStop()) {
+      messages += KEPT_FOR_PROBES + KEPT_FOR_STOPS;
     } else if (next.urgency() == Urgency.NEW) {
       messages -= messages / KEPT_FOR_ATTEMPTS;
       bytes -= bytes / KEPT_FOR_ATTEMPTS;
@@ -95,6 +112,24 @@ public final class DeviceQueue {
     if (next.urgency() == Urgency.PROBE) {
       probes.merge(next.from(), 1, Integer::sum);
     }
+  }
+
+  /**
+   * Removes and returns the sender's messages of attempts, if many would delay this stop. They
+   * cannot be sent after it, because the device would reject them as replays. It happens at most
+   * once a second, so that a stream of stops cannot starve signing.
+   */
+  public List<Waiting> displacedBy(Waiting stop, Duration now) {
+    Predicate<Waiting> ofAttempt =
+        one -> one.from().equals(stop.from()) && one.about().attempt() > 0;
+    List<Waiting> ahead = recorded.stream().filter(ofAttempt).toList();
+    if (ahead.size() <= SHORT_QUEUE || !displacements.timeUntilToken(stop.from(), now).isZero()) {
+      return List.of();
+    }
+    displacements.spend(stop.from(), now);
+    recorded.removeIf(ofAttempt);
+    ahead.forEach(this::free);
+    return ahead;
   }
 
   public void add(Waiting next) {
@@ -119,12 +154,16 @@ public final class DeviceQueue {
   /** Frees the slot of the message on the link. If it was lost, its sender will time out. */
   public void sent() {
     if (onLink != null) {
-      places.freeBytes(onLink.from(), onLink.bytes());
-      places.freeSlot(onLink.from());
-      if (onLink.urgency() == Urgency.PROBE) {
-        probes.merge(onLink.from(), -1, Integer::sum);
-      }
+      free(onLink);
       onLink = null;
+    }
+  }
+
+  private void free(Waiting gone) {
+    places.freeBytes(gone.from(), gone.bytes());
+    places.freeSlot(gone.from());
+    if (gone.urgency() == Urgency.PROBE) {
+      probes.merge(gone.from(), -1, Integer::sum);
     }
   }
 

@@ -40,6 +40,10 @@ public final class ForwardingCheck {
 
   private final RateLimiter recorded = new RateLimiter(BURST, PER_SECOND);
   private final RateLimiter probes = new RateLimiter(PROBE_BURST, PROBES_PER_SECOND);
+
+  /** An extra allowance for stops, which a flood of attempts cannot use up. */
+  private final RateLimiter stops = new RateLimiter(PROBE_BURST, PROBES_PER_SECOND);
+
   private final MessageServerSetup setup;
   private final LockOutTracker lockOuts;
   private final DeviceQueue line;
@@ -107,6 +111,10 @@ public final class ForwardingCheck {
     if (next.urgency() == Urgency.PROBE) {
       return Optional.empty();
     }
+    if (next.isStop() && stops.timeUntilToken(next.from(), now).isZero()) {
+      stops.spend(next.from(), now);
+      return Optional.empty();
+    }
     Duration timeUntilToken = recorded.timeUntilToken(next.from(), now);
     if (timeUntilToken.isZero()) {
       recorded.spend(next.from(), now);
@@ -117,6 +125,11 @@ public final class ForwardingCheck {
             .formatted(BURST, next.from(), PER_SECOND);
     Duration least = setup.limits().retryAfter();
     return Optional.of(busy(reason, timeUntilToken.compareTo(least) < 0 ? least : timeUntilToken));
+  }
+
+  /** Returns the refusal of a message that gave way to a stop. */
+  public Refusal displaced() {
+    return busy("forwards a message that stops signing first", setup.limits().retryAfter());
   }
 
   private Refusal busy(String reason, Duration retryAfter) {
