@@ -2,6 +2,7 @@ package io.countersign.coordinator.http;
 
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.DispatcherSelector;
+import akka.http.javadsl.model.AttributeKey;
 import akka.http.javadsl.model.ContentType;
 import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpRequest;
@@ -35,6 +36,11 @@ final class BodyReader {
 
   /** Submissions over the ordinary limit that may arrive at once, each from another requester. */
   private static final int CRL_UPLOADS = 2;
+
+  private static final AttributeKey<Uploader> UPLOADER =
+      AttributeKey.create("uploader", Uploader.class);
+
+  private record Uploader(String name, boolean isCard) {}
 
   private final UploadSlots crlSlots = new UploadSlots(CRL_UPLOADS);
   private final ActorSystem<?> system;
@@ -99,7 +105,7 @@ final class BodyReader {
 
   private CompletionStage<SubmitBody> largeCrl(HttpRequest request) {
     long most = limits.bodyOctets() + CRL_BYTES;
-    Runnable free = crlSlots.forRequester(ClientIdentity.name(request, ring), 1);
+    Runnable free = crlSlots.forRequester(uploader(request).name(), 1);
     return request
         .entity()
         .withSizeLimit(most)
@@ -177,9 +183,26 @@ final class BodyReader {
   }
 
   private Runnable takeSlot(HttpRequest request, Optional<String> card) {
-    return card.isPresent()
-        ? slots.forCard(card.get(), maxPerRequester())
-        : slots.forRequester(ClientIdentity.name(request, ring), maxPerRequester());
+    Uploader from = card.map(name -> new Uploader(name, true)).orElseGet(() -> uploader(request));
+    return from.isCard()
+        ? slots.forCard(from.name(), maxPerRequester())
+        : slots.forRequester(from.name(), maxPerRequester());
+  }
+
+  /** Returns the call with its body counted against an authenticated requester's quota. */
+  static HttpRequest ofRequester(HttpRequest request, String name) {
+    return request.addAttribute(UPLOADER, new Uploader(name, false));
+  }
+
+  /** Returns the call with its body counted against an authenticated card's quota. */
+  static HttpRequest ofCard(HttpRequest request, String name) {
+    return request.addAttribute(UPLOADER, new Uploader(name, true));
+  }
+
+  private Uploader uploader(HttpRequest request) {
+    return request
+        .getAttribute(UPLOADER)
+        .orElseGet(() -> new Uploader(ClientIdentity.name(request, ring), false));
   }
 
   private static <T> T parsed(HttpEntity.Strict body, Class<T> form) {

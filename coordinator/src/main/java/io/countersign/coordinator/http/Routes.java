@@ -193,7 +193,10 @@ final class Routes {
           problems.handler(request, job::requester),
           () ->
               authenticated(
-                  request, job.requester(), answers::bounded, () -> jobs.routes(request, job)));
+                  request,
+                  job.requester(),
+                  answers::bounded,
+                  () -> jobs.routes(BodyReader.ofRequester(request, job.requester()), job)));
     }
     Optional<String> proposer =
         request.getHeader(AgentCalls.PASS).map(pass -> calls.proposer(pass.value()));
@@ -201,7 +204,12 @@ final class Routes {
       String name = proposer.get();
       return handleExceptions(
           problems.handler(request, () -> name),
-          () -> authenticated(request, name, answers::bounded, () -> v1(request, name)));
+          () ->
+              authenticated(
+                  request,
+                  name,
+                  answers::bounded,
+                  () -> v1(BodyReader.ofCard(request, name), name)));
     }
     boolean token = TokenRoutes.bearerToken(request).isPresent();
     if (!token
@@ -225,7 +233,11 @@ final class Routes {
         : authenticate(
             request,
             requester ->
-                authenticated(request, requester, answers::bounded, () -> v1(request, requester)));
+                authenticated(
+                    request,
+                    requester,
+                    answers::bounded,
+                    () -> v1(BodyReader.ofRequester(request, requester), requester)));
   }
 
   /** Returns true for an approver's call without a certificate or token, if the ring allows it. */

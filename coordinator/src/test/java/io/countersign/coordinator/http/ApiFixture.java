@@ -218,6 +218,11 @@ final class ApiFixture {
     service.reading(storage -> true).toCompletableFuture().join();
   }
 
+  /** Returns the routes, for calls without a connection. */
+  HttpApi.Answers answers() {
+    return answers;
+  }
+
   /** Answers as a standby from now on. */
   void standBy() {
     answers = HttpApi.standingBy(coordinator.system(), () -> "another serves");
