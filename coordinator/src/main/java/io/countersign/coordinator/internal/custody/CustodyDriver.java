@@ -24,7 +24,7 @@ import java.util.Optional;
  *
  * <p>Orders run side by side, and those that finish together share one automatic record. The admin
  * key is committed with or after the other ordered keys. A scheduled or catch-up refresh gives way
- * to any open request for a record, which its own record would make obsolete.
+ * to {@link Proposals}.
  */
 public final class CustodyDriver {
   /** The interval at which the driver needs a {@link CustodyInput.Tick}. */
@@ -39,6 +39,7 @@ public final class CustodyDriver {
   public record Context(Ring ring, Health health, Instant wallClock, Instant monotonicNow) {}
 
   private final Promises promises = new Promises();
+  private final Proposals proposals = new Proposals();
   private final RecordSigning record;
   private final Receipts receipts = new Receipts();
   private final AppliedRecords applied = new AppliedRecords();
@@ -51,7 +52,7 @@ public final class CustodyDriver {
    * @param identity the coordinator's identity key; {@link CustodyEffect.Compute} jobs use it too
    */
   public CustodyDriver(String coordinator, Jws.Signer identity) {
-    this.record = new RecordSigning(coordinator, identity, promises);
+    this.record = new RecordSigning(coordinator, identity, promises, proposals);
   }
 
   /** Takes one step, and returns its effects. */
@@ -68,7 +69,7 @@ public final class CustodyDriver {
       applied.ask(turn);
       receipts.ask(turn, applied);
       for (OrderProgress order : orders.values()) {
-        order.settle(turn, !record.isBusy() && !givesWay(order));
+        order.settle(turn, !record.isBusy() && whyGivingWay(turn, order).isEmpty());
       }
       commit(turn);
     }
@@ -145,7 +146,7 @@ public final class CustodyDriver {
     }
     List<AutomaticDrafts.Commit> commits =
         orders.values().stream()
-            .filter(order -> !givesWay(order) && precedingKeys(order).isEmpty())
+            .filter(order -> whyGivingWay(turn, order).isEmpty() && precedingKeys(order).isEmpty())
             .flatMap(order -> order.result().stream())
             .toList();
     List<String> departures = receipts.departures(turn);
@@ -154,8 +155,15 @@ public final class CustodyDriver {
     }
   }
 
-  private boolean givesWay(OrderProgress order) {
-    return !order.order().isExplicit() && record.isContested();
+  private Optional<String> whyGivingWay(Turn turn, OrderProgress progress) {
+    ReshareOrder order = progress.order();
+    return switch (order.reason()) {
+      case ORDERED -> Optional.empty();
+      case SCHEDULED ->
+          ReshareOrder.nextRefresh(turn.ring(), order.key())
+              .flatMap(due -> proposals.whyWaiting(turn, due));
+      case CATCH_UP -> proposals.whyWaiting(turn, Instant.EPOCH);
+    };
   }
 
   /** Returns the unfinished keys for which a finished order of the admin key waits. */
@@ -197,8 +205,9 @@ public final class CustodyDriver {
           "a device refused the commit; if it was restored, run 'countersign backup restore confirm'";
       return Optional.of(OrderViews.Stage.waiting(true, note));
     }
-    if (givesWay(order)) {
-      return Optional.of(OrderViews.Stage.waiting(false, "a request for another record is open"));
+    Optional<String> proposal = whyGivingWay(turn, order);
+    if (proposal.isPresent()) {
+      return Optional.of(OrderViews.Stage.waiting(false, proposal.get()));
     }
     List<String> first = precedingKeys(order);
     String note = "the admin key is committed after " + String.join(", ", first);

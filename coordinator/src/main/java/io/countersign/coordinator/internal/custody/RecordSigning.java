@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * restart, and one of the devices' {@link Promises} comes before a new draft.
  *
  * <p>A record is given up if its request fails and a device has refused it for good. Nothing is
- * then requested until its votes have lapsed, nor while another request for a record is open.
+ * then requested until its votes have lapsed, nor while {@link Proposals} go first.
  *
  * <p>Devices refuse a record or request that was dated while this coordinator's clock was wrong.
  * Once the clock is set, it is replaced, so that the order does not wait for that date.
@@ -76,9 +76,7 @@ final class RecordSigning {
   private final String coordinator;
   private final Jws.Signer identity;
 
-  /** The ids of requesters' open requests for a record. */
-  private final Set<String> others = new HashSet<>();
-
+  private final Proposals proposals;
   private final Promises promises;
 
   /** The digests of the documents that were given up for number {@link #heldSequence}. */
@@ -98,7 +96,8 @@ final class RecordSigning {
   private int failedDrafts;
   private Instant draftNotBefore = Instant.MIN;
 
-  RecordSigning(String coordinator, Jws.Signer identity, Promises promises) {
+  RecordSigning(String coordinator, Jws.Signer identity, Promises promises, Proposals proposals) {
+    this.proposals = proposals;
     this.promises = promises;
     this.coordinator = coordinator;
     this.identity = identity;
@@ -109,10 +108,7 @@ final class RecordSigning {
     RequestState state = changed.state();
     RequestView view = changed.view();
     if (!AutomaticRecord.isDeclared(turn.ring(), state.resolved().request())) {
-      others.remove(view.id());
-      if (state.isOpen()) {
-        others.add(view.id());
-      }
+      proposals.on(turn, view, state.isOpen());
       return List.of();
     }
     // A standby may read requests before it has the records that precede them.
@@ -183,7 +179,9 @@ final class RecordSigning {
   /** Returns true while no record may be requested, because one was given up. */
   boolean isHeld(Turn turn) {
     return heldSequence > turn.ring().sequence()
-        && (turn.wallClock().getEpochSecond() <= heldUntil || (yielding && isContested()));
+        && (turn.wallClock().getEpochSecond() <= heldUntil
+            || (yielding
+                && proposals.whyWaiting(turn, Instant.ofEpochSecond(heldUntil)).isPresent()));
   }
 
   void on(Turn turn, CustodyInput.Drafted drafted) {
@@ -275,11 +273,6 @@ final class RecordSigning {
 
   boolean isBusy() {
     return drafting || draft != null;
-  }
-
-  /** Returns true while a requester's own request for a record is open. */
-  boolean isContested() {
-    return !others.isEmpty();
   }
 
   /** Describes the record that is on its way. */

@@ -41,6 +41,37 @@ class CustodyDriverTest {
   }
 
   @Test
+  void renewedProposalsDelayAScheduledRefreshForAWeekInAll() {
+    bench.take(change().custody(c -> c.with(new Custody.Storage(MAIN, Custody.Storage.FILE, 900))));
+    RequestState first = propose();
+    bench.tick(Duration.ofDays(6));
+    RequestState second = propose();
+    bench.restart(second, bench.expire(first));
+    bench.tick(Duration.ofDays(1));
+    assertThat(bench.submitted).isEmpty();
+
+    bench.tick(Duration.ofHours(1));
+    assertThat(bench.submitted).hasSize(1);
+  }
+
+  @Test
+  void aProposalDelaysTheSuccessorOfARefusedCommitForAWeek() {
+    refresh();
+    bench.refuse(bench.accept(), "share:lost");
+    propose();
+    bench.tick(Duration.ofDays(6));
+    assertThat(bench.submitted).hasSize(1);
+
+    bench.tick(Duration.ofDays(2));
+    assertThat(bench.submitted).hasSize(2);
+  }
+
+  private RequestState propose() {
+    byte[] other = TestPeople.draft(bench.ring, change().revoke(TestRing.VISITOR)).octets();
+    return bench.accept(MADE.adminRequest(other, Instant.now()), Octets.of(other));
+  }
+
+  @Test
   void aNewCoordinatorLearnsOfARecordThatDevicesAreBoundTo() {
     bench.holders.get("device-2").bound = Octets.of(new byte[] {'a'});
     bench.holders.get("device-3").bound = Octets.of(new byte[] {'b'});
@@ -181,7 +212,9 @@ class CustodyDriverTest {
     RequestState open = bench.accept(MADE.adminRequest(other, Instant.now()), Octets.of(other));
     bench.down.clear();
     bench.tick(Duration.ZERO);
-    assertThat(bench.order().text()).isEqualTo("waiting: a request for another record is open");
+    assertThat(bench.order().text())
+        .startsWith("waiting: a request for another record is open")
+        .contains(open.resolved().id().hex(), "of operator", "at the latest");
 
     bench.expire(open);
     bench.sign();
