@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.ReceiveBuilder;
 import akka.actor.typed.javadsl.TimerScheduler;
+import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.custody.CustodyInput;
 import io.countersign.coordinator.internal.delegation.DelegationStore;
 import io.countersign.coordinator.internal.delegation.DelegationUses;
@@ -210,6 +211,9 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
             node.ring, node.parts.clock(), node.log, node.parts.delegations(), notices);
     delegations = getContext().spawn(DelegationStore.create(storeParts), "delegations");
     delegationUses = getContext().spawn(DelegationUses.create(storeParts), "delegation-uses");
+    CaService.get(getContext().getSystem())
+        .vetoes()
+        .ifPresent(store -> node.parts.vetoes().tell(new VetoForwarder.Serve(store)));
     requests.recover(directory);
     reportRecovery();
   }

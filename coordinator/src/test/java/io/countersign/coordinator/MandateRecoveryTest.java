@@ -8,6 +8,8 @@ import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +31,56 @@ class MandateRecoveryTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
   private final MandateSamples samples = new MandateSamples(RING, Instant.now());
+
+  @Test
+  void aLateEndOutlastsARestartWhileTheDevicesAreDown(@TempDir Path folder) {
+    Mandate grant = samples.grant(3);
+    CompletableFuture<DeviceProtocol.Veto> veto = new CompletableFuture<>();
+    try (FakeNet net = new FakeNet(RING)) {
+      net.devices.forEachName(net::kill);
+      try (TestCoordinator first = TestCoordinator.start(RING, net, folder)) {
+        first.submit(grant.parent(), grant.content().toByteArray());
+        TestCoordinator.await(
+            first.ask(
+                to -> new CoordinatorCommand.Cancel(grant.parent().id(), TestRing.REQUESTER, to)));
+        assertThat(end(first, grant, TestRing.REQUESTER))
+            .isInstanceOf(CoordinatorCommand.Found.class);
+      }
+      net.watch(
+          message -> {
+            if (message instanceof DeviceProtocol.Veto sent) {
+              veto.complete(sent);
+            }
+          });
+      net.devices.forEachName(net::revive);
+      try (TestCoordinator second = TestCoordinator.start(RING, net, folder)) {
+        second.status();
+        assertThat(veto)
+            .succeedsWithin(TIMEOUT)
+            .extracting(DeviceProtocol.Veto::request)
+            .isEqualTo(grant.parent().id());
+      }
+    }
+  }
+
+  @Test
+  void aLateEndThatCannotBeStoredIsNotConfirmed(@TempDir Path folder) throws IOException {
+    Mandate grant = samples.grant(3);
+    try (FakeNet net = new FakeNet(RING);
+        TestCoordinator coordinator = TestCoordinator.start(RING, net, folder)) {
+      coordinator.submit(grant.parent(), grant.content().toByteArray());
+      TestCoordinator.await(
+          coordinator.ask(
+              to -> new CoordinatorCommand.Cancel(grant.parent().id(), TestRing.REQUESTER, to)));
+      Path journal =
+          Path.of(coordinator.system().settings().config().getString("countersign.journal.dir"));
+      assertThat(journal).startsWith(folder);
+      Files.createFile(Files.createDirectories(journal.resolve("ca")).resolve("vetoes"));
+
+      assertThat(end(coordinator, grant, TestRing.REQUESTER))
+          .isInstanceOf(CoordinatorCommand.Unwritable.class);
+    }
+  }
 
   @Test
   void racingUsesShareTheSlotsOfAGrantAndResumeAfterARestart(@TempDir Path folder) {

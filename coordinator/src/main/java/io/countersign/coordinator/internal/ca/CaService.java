@@ -9,6 +9,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.dispatch.ExecutionContexts;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.node.SecureChannel;
+import io.countersign.coordinator.internal.node.VetoStore;
 import io.countersign.coordinator.journal.internal.CaStorageSettings;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -59,6 +60,7 @@ public final class CaService implements akka.actor.Extension {
   private final CaDatabase database;
   private final CaThreads threads;
   private final CaUpkeep upkeep;
+  private final Optional<VetoStore> vetoes;
   private final ChainAudit audit = new ChainAudit();
   private final Scheduler scheduler;
   private final Semaphore admitting = new Semaphore(ADMITTING_BYTES);
@@ -92,6 +94,8 @@ public final class CaService implements akka.actor.Extension {
             storage,
             threads,
             system.dispatchers().lookup("countersign.ca-storage.archiving-dispatcher"));
+    boolean inMemory = storage instanceof FileCaStorage && journal.toString().isEmpty();
+    this.vetoes = inMemory ? Optional.empty() : Optional.of(new StoredVetoes(storage, threads));
     this.scheduler = system.scheduler();
     system.registerOnTermination(
         () -> {
@@ -111,6 +115,11 @@ public final class CaService implements akka.actor.Extension {
 
   public OpenPgpStore.Log openPgpLog() {
     return audit::openPgpStored;
+  }
+
+  /** Returns the store of vetoes, unless the journal has no directory, as in a simulation. */
+  public Optional<VetoStore> vetoes() {
+    return vetoes;
   }
 
   public CaUpkeep upkeep() {

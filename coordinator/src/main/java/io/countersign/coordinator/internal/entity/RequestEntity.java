@@ -255,7 +255,11 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
                 steps.quorumView(current),
                 parts.clock().instant())
             .of(id, asked.agent(), asked.type(), asked.evidence());
-    outcome.lateVeto().ifPresent(veto -> shown.forward(stored.resolved(), veto));
+    if (outcome.lateVeto().isPresent()) {
+      shown.forwardLate(
+          stored.resolved(), outcome.lateVeto().get(), answers.found(stored), asked.replyTo());
+      return Effect().none();
+    }
     if (outcome.events().isEmpty()) {
       asked.replyTo().tell(outcome.refused().orElseGet(() -> answers.found(stored)));
       return Effect().none();
@@ -300,7 +304,9 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
       return Effect().none();
     }
     if (stored.isEndedEarly(parts.clock().instant())) {
-      shown.forward(stored.resolved(), asked.statement());
+      shown.forwardLate(
+          stored.resolved(), asked.statement(), answers.found(stored), asked.replyTo());
+      return Effect().none();
     }
     RequestInput ended = new RequestInput.MandateEnded(asked.statement());
     return take(stored, ended, after -> asked.replyTo().tell(answers.found(after)));
@@ -437,6 +443,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
             (RequestState after) -> {
               count(events, after);
               steps.stored(step);
+              shown.keepProhibition(after);
               effects.run(authority.pass(after, step.effects()));
               answers.after(after, step);
               then.accept(after);

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.entity;
 
+import akka.actor.typed.ActorRef;
 import akka.actor.typed.javadsl.ActorContext;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.ReleasedSignature;
@@ -18,8 +19,10 @@ import io.countersign.coordinator.internal.request.QuorumView;
 import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.coordinator.internal.request.RequestViews;
 import io.countersign.coordinator.internal.request.TransientState;
+import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
@@ -111,7 +114,9 @@ final class RequestPublisher {
             .getLog()
             .info("request {} ({}): {} {}", id, view.name(), view.state(), view.reason());
       }
-      stored.prohibition().ifPresent(veto -> forward(stored.resolved(), veto));
+      stored
+          .prohibition()
+          .ifPresent(veto -> parts.vetoes().tell(toDevices(stored.resolved(), veto)));
       shown = Optional.of(view);
       long bytes =
           stored.isOpen() || stored.isMandate()
@@ -260,13 +265,42 @@ final class RequestPublisher {
     parts.parent().tell(new RequestNotice.UseAdmitted(use, asked.replyTo()));
   }
 
-  /** Has the devices told of a veto, or of the end of a batch or grant. */
-  void forward(ResolvedRequest resolved, String veto) {
+  /** Stores the veto or end that a step has added, if any, until the devices have it. */
+  void keepProhibition(RequestState after) {
+    after
+        .prohibition()
+        .ifPresent(
+            veto ->
+                parts
+                    .vetoes()
+                    .tell(new VetoForwarder.Keep(toDevices(after.resolved(), veto), kept -> {})));
+  }
+
+  /**
+   * Has the devices told of a veto or end of a batch or grant that has ended here. The journal does
+   * not take it, so the reply waits until the forwarder has stored it.
+   */
+  void forwardLate(
+      ResolvedRequest resolved,
+      String veto,
+      CoordinatorCommand.Reply reply,
+      ActorRef<CoordinatorCommand.Reply> client) {
+    var failure =
+        new CoordinatorCommand.Unwritable(
+            "the coordinator cannot store this end, so a device may miss it: see the coordinator's log for the cause, and repeat the command",
+            Replies.RETRY_AFTER);
     parts
         .vetoes()
         .tell(
-            new VetoForwarder.Forward(
-                new DeviceProtocol.Veto(id, resolved.signed().jws().text(), veto),
-                resolved.key().record().devices().stream().map(KeyRecord.Device::name).toList()));
+            new VetoForwarder.Keep(
+                toDevices(resolved, veto), kept -> client.tell(kept ? reply : failure)));
+  }
+
+  private VetoForwarder.Forward toDevices(ResolvedRequest resolved, String veto) {
+    // The state of an ended request may have its key as it was before a resharing.
+    Ring.KeySet key = parts.core().ring().key(resolved.key().name()).orElse(resolved.key());
+    return new VetoForwarder.Forward(
+        new DeviceProtocol.Veto(id, resolved.signed().jws().text(), veto),
+        key.record().devices().stream().map(KeyRecord.Device::name).toList());
   }
 }

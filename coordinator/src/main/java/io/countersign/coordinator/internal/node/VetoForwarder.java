@@ -15,12 +15,18 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
  * Sends each veto to the key's devices, and each revocation of a delegation to all devices, until
- * they answer. It stores nothing: both are offered again whenever they are read from the journal.
+ * they answer. Both are offered again whenever they are read from the journal, and a new veto stays
+ * in a {@link VetoStore} until all its devices have answered.
  */
 public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message> {
   private static final Duration RESEND = Duration.ofSeconds(2);
@@ -39,6 +45,20 @@ public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message>
    */
   public record Answered(Octets request, String device) implements Message {}
 
+  /**
+   * Forwards a new veto, and stores it until the devices have answered.
+   *
+   * @param kept is told, on any thread, whether the veto will outlast a restart
+   */
+  public record Keep(Forward forward, Consumer<Boolean> kept) implements Message {}
+
+  /** This coordinator has become the active one, and takes over the stored vetoes. */
+  public record Serve(VetoStore store) implements Message {}
+
+  private record Loaded(List<Forward> vetoes) implements Message {}
+
+  private record Write(DeviceProtocol.Veto veto, CompletableFuture<Boolean> done) {}
+
   private record Resend() implements Message {}
 
   private final VetoQueue queue = new VetoQueue();
@@ -47,6 +67,8 @@ public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message>
   private final HealthBoard board;
   private final ActorRef<SecureChannel.Message> channel;
   private final TimerScheduler<Message> timers;
+  private final Map<Octets, Write> written = new HashMap<>();
+  private Optional<VetoStore> store = Optional.empty();
 
   private VetoForwarder(
       ActorContext<Message> context,
@@ -73,6 +95,9 @@ public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message>
   public Receive<Message> createReceive() {
     return newReceiveBuilder()
         .onMessage(Forward.class, this::onForward)
+        .onMessage(Keep.class, this::onKeep)
+        .onMessage(Serve.class, this::onServe)
+        .onMessage(Loaded.class, this::onLoaded)
         .onMessage(Revocations.class, this::onRevocations)
         .onMessage(Answered.class, this::onAnswered)
         .onMessage(Resend.class, m -> send())
@@ -87,7 +112,62 @@ public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message>
               "the veto of request {} is not forwarded: too many are waiting for devices",
               message.veto().request());
     }
+    Ring ring = setup.ring().snapshot();
+    queue
+        .first(message.veto().request(), ring, setup.clock().instant(), ready(ring))
+        .forEach(channel::tell);
+    if (!timers.isTimerActive(new Resend())) {
+      timers.startSingleTimer(new Resend(), RESEND);
+    }
+    return this;
+  }
+
+  private Behavior<Message> onKeep(Keep message) {
+    Forward forward = message.forward();
+    Octets request = forward.veto().request();
+    boolean queued = queue.add(forward.veto(), forward.devices());
+    if (queued && store.isPresent()) {
+      DeviceProtocol.Veto veto = queue.waiting(request).orElseThrow();
+      Write write = written.get(request);
+      if (write == null || !write.veto().equals(veto) || !write.done().getNow(true)) {
+        write = new Write(veto, store.get().put(new Forward(veto, forward.devices())));
+        written.put(request, write);
+      }
+      CompletableFuture<Void> unused = write.done().thenAccept(message.kept());
+    } else {
+      message.kept().accept(queued);
+    }
+    return onForward(forward);
+  }
+
+  private Behavior<Message> onServe(Serve message) {
+    store = Optional.of(message.store());
+    ActorRef<Message> self = getContext().getSelf();
+    message.store().all().thenAccept(vetoes -> self.tell(new Loaded(vetoes)));
+    return this;
+  }
+
+  private Behavior<Message> onLoaded(Loaded message) {
+    for (Forward one : message.vetoes()) {
+      if (queue.add(one.veto(), one.devices())) {
+        written.putIfAbsent(
+            one.veto().request(), new Write(one.veto(), CompletableFuture.completedFuture(true)));
+      }
+    }
     return send();
+  }
+
+  private void removeIfDone(Octets request) {
+    if (queue.waiting(request).isEmpty() && written.remove(request) != null) {
+      store.orElseThrow().remove(request);
+    }
+  }
+
+  private Predicate<String> ready(Ring ring) {
+    Health health = board.latest();
+    return device ->
+        health.device(device).filter(Health.Device::reachable).isPresent()
+            && !health.isBehind(device, ring.sequence());
   }
 
   private Behavior<Message> onRevocations(Revocations message) {
@@ -103,13 +183,10 @@ public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message>
 
   private Behavior<Message> send() {
     Ring ring = setup.ring().snapshot();
-    Health health = board.latest();
-    Predicate<String> ready =
-        device ->
-            health.device(device).filter(Health.Device::reachable).isPresent()
-                && !health.isBehind(device, ring.sequence());
+    Predicate<String> ready = ready(ring);
     queue.round(ring, setup.clock().instant(), ready).forEach(channel::tell);
     revocations.round(ring, setup.clock().instant(), ready).forEach(channel::tell);
+    List.copyOf(written.keySet()).forEach(this::removeIfDone);
     if (!queue.isEmpty() || !revocations.isEmpty()) {
       timers.startSingleTimer(new Resend(), RESEND);
     }

@@ -9,9 +9,11 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -27,15 +29,33 @@ final class VetoQueue {
   /** In the order in which they are next sent. */
   private final Map<Octets, Entry> pending = new LinkedHashMap<>();
 
+  /** The requests whose vetoes have not had a turn. */
+  private final Set<Octets> unsent = new HashSet<>();
+
   private record Entry(DeviceProtocol.Veto veto, Set<String> devices) {}
 
-  /** Returns false if the queue is full. */
+  /**
+   * Adds a veto. That of a person replaces the requester's own end, for which devices may have no
+   * room, and is taken even if requesters have filled the queue.
+   *
+   * @return false if the queue is full
+   */
   boolean add(DeviceProtocol.Veto veto, List<String> devices) {
-    if (pending.size() >= PENDING_MAX) {
+    Entry known = pending.get(veto.request());
+    boolean ofPerson = !MandateEnd.isOne(veto.dissent());
+    if (known == null && pending.size() >= (ofPerson ? 2 : 1) * PENDING_MAX) {
       return false;
     }
-    pending.putIfAbsent(veto.request(), new Entry(veto, new TreeSet<>(devices)));
+    if (known == null || (ofPerson && MandateEnd.isOne(known.veto().dissent()))) {
+      pending.put(veto.request(), new Entry(veto, new TreeSet<>(devices)));
+      unsent.add(veto.request());
+    }
     return true;
+  }
+
+  /** Returns the veto of a request that still waits for a device. */
+  Optional<DeviceProtocol.Veto> waiting(Octets request) {
+    return Optional.ofNullable(pending.get(request)).map(Entry::veto);
   }
 
   boolean isEmpty() {
@@ -47,13 +67,28 @@ final class VetoQueue {
     Entry entry = pending.get(request);
     if (entry != null && entry.devices().remove(device) && entry.devices().isEmpty()) {
       pending.remove(request);
+      unsent.remove(request);
     }
   }
 
   /** Returns the next few messages, for the devices that are ready. Vetoes take turns. */
   List<SecureChannel.Send> round(Ring ring, Instant now, Predicate<String> ready) {
+    return turns(pending.values().stream().limit(PER_ROUND).toList(), ring, now, ready);
+  }
+
+  /** Returns the messages of a new veto, which does not wait behind those that are repeated. */
+  List<SecureChannel.Send> first(Octets request, Ring ring, Instant now, Predicate<String> ready) {
+    Entry entry = pending.get(request);
+    return entry != null && unsent.contains(request)
+        ? turns(List.of(entry), ring, now, ready)
+        : List.of();
+  }
+
+  private List<SecureChannel.Send> turns(
+      List<Entry> entries, Ring ring, Instant now, Predicate<String> ready) {
     List<SecureChannel.Send> sends = new ArrayList<>();
-    for (Entry entry : pending.values().stream().limit(PER_ROUND).toList()) {
+    for (Entry entry : entries) {
+      unsent.remove(entry.veto().request());
       pending.remove(entry.veto().request());
       entry.devices().removeIf(ring::revokes);
       if (!entry.devices().isEmpty() && stands(entry.veto(), ring, now)) {

@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedDissent;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.request.MandateEnd;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -42,10 +43,18 @@ class VetoQueueTest {
             .jws()
             .text();
     VetoQueue queue = new VetoQueue();
+    var end =
+        new DeviceProtocol.Veto(
+            request.id(),
+            request.jws().text(),
+            MandateEnd.sign(request, "0".repeat(32), made.identity(TestRing.REQUESTER)::sign));
+    queue.add(end, List.of("device-1")); // The person's veto replaces it.
     queue.add(
         new DeviceProtocol.Veto(request.id(), request.jws().text(), signed),
         List.of("device-1", "device-2"));
 
+    assertThat(queue.first(request.id(), ring, now, any -> true)).hasSize(2);
+    assertThat(queue.first(request.id(), ring, now, any -> true)).isEmpty();
     assertThat(queue.round(ring, now, "device-1"::equals))
         .map(SecureChannel.Send::to)
         .containsExactly("device-1");
