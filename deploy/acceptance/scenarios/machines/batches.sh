@@ -21,6 +21,6 @@ must cs sign one.txt --grant "$grant" --output again.sig
 must cmp one.txt.sig again.sig
 says 0 'used-up' cs request grant list
 says 0 'its requester ended it' cs request grant end "${grant:0:12}"
-says 0 'countersign request grant end' cs request cancel "$(cs request grant --count 1 --valid 1h 2>said)"
+says 0 'its requester cancelled it' cs request cancel "$(cs request grant --count 1 --valid 1h 2>said)"
 says 3 'its requester ended it' cs sign one.txt --grant "$grant" --output late.sig
 absent three.txt.sig late.sig

@@ -1,6 +1,7 @@
 package io.countersign.client;
 
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.Grants;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
@@ -235,9 +236,9 @@ public final class CountersignClient implements AutoCloseable {
     return await(id, Duration.ZERO);
   }
 
-  /** Cancels a pending request, and returns its state. */
+  /** Cancels a pending request, and returns its state. A batch or grant ends at the devices too. */
   public RequestStatus cancel(String id) throws InterruptedException {
-    return access.submitter().cancel(id).status();
+    return Grants.cancel(access, id).status();
   }
 
   /** Erases the identity key from memory. */

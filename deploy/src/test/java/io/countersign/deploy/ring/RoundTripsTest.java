@@ -109,6 +109,15 @@ class RoundTripsTest {
   }
 
   @Test
+  void cancellingAGrantSendsTheStatementThatEndsItAtTheDevices() throws Exception {
+    String id = grant(2, 1);
+
+    assertThat(Grants.cancel(ring.access, id).status().reason())
+        .isEqualTo("its requester cancelled it");
+    assertThat(calls).endsWith(SUBMIT + "/" + id + "/end");
+  }
+
+  @Test
   void oneCallSignsAndStillFindsANewRecord() throws Exception {
     grant(9, 1);
     assertThat(sign("a", GRANTED)).containsExactly(RECORD, LIST, SUBMIT);

@@ -201,12 +201,32 @@ public final class Grants {
     }
   }
 
+  /**
+   * Cancels a request, and returns its state. A batch or grant is ended at the devices too, unless
+   * a CI job asks: devices take that statement only under a requester's identity key.
+   */
+  public static Answer cancel(RingAccess access, String id) throws InterruptedException {
+    Answer cancelled = access.submitter().cancel(id);
+    if (!cancelled.status().state().equals("refused") || !access.pending().hasIdentityKey()) {
+      return cancelled;
+    }
+    String request = sent(access, id);
+    return Mandate.isMandate(SignedRequest.again(request)) ? end(access, id, request) : cancelled;
+  }
+
+  private static String sent(RingAccess access, String id) throws InterruptedException {
+    byte[] sent = access.coordinators().get(PATH + digits(id) + "/request", Duration.ZERO);
+    return Json.readIgnoringUnknown("api", sent, Sent.class).request();
+  }
+
   /** Ends a batch or grant, also at the devices, and returns its state. */
   public static Answer end(RingAccess access, String id) throws InterruptedException {
-    byte[] sent = access.coordinators().get(PATH + digits(id) + "/request", Duration.ZERO);
-    SignedRequest mandate =
-        SignedRequest.verified(
-            Json.readIgnoringUnknown("api", sent, Sent.class).request(), access.ring());
+    return end(access, id, sent(access, id));
+  }
+
+  private static Answer end(RingAccess access, String id, String request)
+      throws InterruptedException {
+    SignedRequest mandate = SignedRequest.verified(request, access.ring());
     if (!mandate.id().hex().startsWith(digits(id)) || !Mandate.isMandate(mandate.request())) {
       throw noGrant(id);
     }
@@ -217,11 +237,6 @@ public final class Grants {
                 PATH + mandate.id().hex() + "/end",
                 Duration.ZERO,
                 Map.of("statement", access.pending().endOf(mandate))));
-  }
-
-  /** Tells whether a request has the name that this client gives to a grant. */
-  public static boolean isName(String name) {
-    return name.matches("grant of [0-9]+ signatures?");
   }
 
   /**

@@ -361,6 +361,14 @@ public final class PendingRequests {
         : author.sign(request);
   }
 
+  /** Returns false if a card or a CI job signs the requests. */
+  boolean hasIdentityKey() {
+    return job == null
+        && ring.party(requester)
+            .filter(party -> party.serial().equals(author.serial()))
+            .isPresent();
+  }
+
   /** Returns this requester's statement that a batch or grant ends now. */
   String endOf(SignedRequest mandate) {
     return MandateEnd.sign(mandate, author.serial(), author.key());

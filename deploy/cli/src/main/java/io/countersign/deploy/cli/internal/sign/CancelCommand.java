@@ -18,8 +18,7 @@ import picocli.CommandLine.Parameters;
     name = "cancel",
     description = {
       "Cancel a pending request.",
-      "Only the requester who submitted it can cancel it. To have the devices refuse a batch or"
-          + " grant too, use 'countersign request grant end'.",
+      "Only the requester who submitted it can cancel it. A batch or grant ends at the devices too, except a CI job's batch.",
       "Example: countersign request cancel REQUEST",
       "Exit codes: 0 it will not be signed; 1 local error; 2 coordinator unreachable or"
           + " no such request; 3 it is already signed."
@@ -37,16 +36,11 @@ public final class CancelCommand implements Callable<Integer> {
     options.defaultToOnlyRing();
     try (SigningSession session = oidc.openFor(request, options)) {
       RequestView view =
-          RequestOutcomes.view(session.access().submitter().cancel(session.requestId(request)));
+          RequestOutcomes.view(Grants.cancel(session.access(), session.requestId(request)));
       if (options.json()) {
         Console.json(view);
       } else {
         Console.print(view.id() + " " + view.state() + ": " + view.reason());
-      }
-      if (view.state().equals(RequestView.REFUSED) && Grants.isName(view.name())) {
-        Console.say(
-            "the devices honour this grant until it expires, unless you run: countersign request grant end "
-                + view.id());
       }
       boolean signed =
           view.state().equals(RequestView.SIGNED) || view.state().equals(RequestView.COMPLETED);
