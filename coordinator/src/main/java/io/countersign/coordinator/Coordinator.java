@@ -309,6 +309,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     if (notice instanceof SecureChannel.Arrived m) {
       if (!node.rehearsals.take(m.from(), m.message())
           && !node.crls.take(m.from(), m.message())
+          && !node.excerpts.take(m.from(), m.message())
           && !node.validators.take(m.from(), m.message())) {
         node.arrivals.pass(m.from(), m.message());
       }

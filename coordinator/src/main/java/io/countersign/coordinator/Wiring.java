@@ -23,6 +23,7 @@ import io.countersign.coordinator.internal.entity.RequestIndex;
 import io.countersign.coordinator.internal.entity.RequestNotice;
 import io.countersign.coordinator.internal.entity.RequestServices;
 import io.countersign.coordinator.internal.event.EvidenceWriter;
+import io.countersign.coordinator.internal.excerpt.ExcerptRelay;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.coordinator.internal.node.AuditWriter;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
@@ -74,6 +75,7 @@ final class Wiring {
   final InboundRouter arrivals;
   final RehearsalRelay rehearsals;
   final CrlExchange crls;
+  final ExcerptRelay excerpts;
   final ValidationRelay validators;
   final RequestServices parts;
   final TokenCache tokens;
@@ -149,6 +151,8 @@ final class Wiring {
             auditWriter,
             context.messageAdapter(CustodyActor.Notice.class, InternalMessage.FromCustody::new));
     this.crls = CaService.get(context.getSystem()).connect(ring, channel, monotonicClock);
+    this.excerpts = ExcerptRelay.get(context.getSystem());
+    excerpts.connect(channel);
     this.validators = CaService.get(context.getSystem()).connectValidators(channel, board::latest);
     this.custody = context.spawn(CustodyActor.create(setup, custodyParts), "custody");
     this.rehearsals = new RehearsalRelay(ring, monotonicClock, channel::tell);

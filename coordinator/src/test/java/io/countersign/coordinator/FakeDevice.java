@@ -7,6 +7,8 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.internal.node.ExcerptMessage;
+import io.countersign.protocol.internal.node.LogExcerpt;
 import io.countersign.protocol.internal.x509.CopyMessage;
 import io.countersign.protocol.internal.x509.CrlContents;
 import io.countersign.protocol.internal.x509.SignedDer;
@@ -95,6 +97,12 @@ public final class FakeDevice {
     }
     if (message instanceof DeviceProtocol.AskLocks) {
       return new DeviceProtocol.Locks(List.of());
+    }
+    if (DeviceProtocol.enclosed(message, ExcerptMessage.class).orElse(null)
+        instanceof ExcerptMessage.AskExcerpt m) {
+      return DeviceProtocol.enclose(
+          new ExcerptMessage.ExcerptRead(
+              m.id(), LogExcerpt.Signed.none("no log of " + m.question().keys())));
     }
     CopyMessage copying = DeviceProtocol.enclosed(message, CopyMessage.class).orElse(null);
     if (copying instanceof CopyMessage.AskCopies m) {

@@ -1,11 +1,14 @@
 package io.countersign.device;
 
 import io.countersign.device.internal.ledger.AttemptLedger;
+import io.countersign.device.internal.log.ExcerptReader;
 import io.countersign.device.internal.log.LedgerReplay;
 import io.countersign.device.internal.log.LedgerSnapshot;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.IdentityVerifier;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.node.LogExcerpt;
+import io.countersign.protocol.internal.node.LogQuestion;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.LogEntry;
@@ -41,6 +44,7 @@ public final class DeviceLog implements AutoCloseable {
   /** Queue bound of the writer. The device has one append outstanding and its guard a few. */
   private static final int APPENDS_WAITING = 16;
 
+  private final LogStore store;
   private final NodeLog log;
   private final GroupCommitter committer;
   private final HeadWitness heads;
@@ -49,7 +53,8 @@ public final class DeviceLog implements AutoCloseable {
   private final Optional<LedgerSnapshot> memory;
   private @Nullable LedgerReplay replay;
 
-  private DeviceLog(NodeLog log, LedgerReplay replay) {
+  private DeviceLog(LogStore store, NodeLog log, LedgerReplay replay) {
+    this.store = store;
     this.log = log;
     this.committer = GroupCommitter.start(log, APPENDS_WAITING);
     this.heads = replay.heads();
@@ -103,12 +108,12 @@ public final class DeviceLog implements AutoCloseable {
       throws IOException {
     LedgerReplay replay = new LedgerReplay(DeviceLimits.DEFAULT, clock);
     NodeLog log = NodeLog.open(store, owner(device, identity), clock, segmentOctets, replay);
-    return new DeviceLog(log, replay);
+    return new DeviceLog(store, log, replay);
   }
 
   /** Wraps an open log that contains no signing action, and takes ownership of it. */
-  static DeviceLog ofNew(NodeLog log, Clock clock) {
-    return new DeviceLog(log, new LedgerReplay(DeviceLimits.DEFAULT, clock));
+  static DeviceLog ofNew(LogStore store, NodeLog log, Clock clock) {
+    return new DeviceLog(store, log, new LedgerReplay(DeviceLimits.DEFAULT, clock));
   }
 
   static LogOwner owner(String device, IdentitySigner identity) {
@@ -129,6 +134,11 @@ public final class DeviceLog implements AutoCloseable {
   /** Returns the latest restore of this device from a backup, if any. */
   Optional<Restoration> restoration() {
     return log.restoration();
+  }
+
+  /** Reads a part of the log. It blocks on the disk, takes no lock, and may run on any thread. */
+  LogExcerpt excerpt(Ring ring, LogQuestion question) throws IOException {
+    return ExcerptReader.read(store, log.head(), ring, question);
   }
 
   /** Returns the log's latest signed checkpoint. */

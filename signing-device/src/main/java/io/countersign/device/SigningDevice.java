@@ -31,6 +31,7 @@ import io.countersign.device.internal.core.Step;
 import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.device.internal.log.CertificateCopies;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.internal.node.ExcerptMessage;
 import io.countersign.protocol.internal.node.RecordBacklog;
 import io.countersign.protocol.internal.node.RecordRange;
 import io.countersign.protocol.internal.text.Causes;
@@ -94,6 +95,7 @@ public final class SigningDevice {
   private final ShareRehearsal rehearsal;
   private final DeviceConditions conditions;
   private final CertificateCopies copies;
+  private final ExcerptServer excerpts;
   private final Executor compute;
   private final RecordTaker records;
   private final RecordBacklog backlog;
@@ -125,6 +127,13 @@ public final class SigningDevice {
     this.conditions =
         new DeviceConditions(
             setup, locks, new StoredShares(setup.shares().folder(), setup.vault(), locks));
+    this.excerpts =
+        new ExcerptServer(
+            setup,
+            context
+                .getSystem()
+                .dispatchers()
+                .lookup(DispatcherSelector.fromConfig(ExcerptServer.DISPATCHER)));
     this.copies = new CertificateCopies(setup.ring(), setup.shares().copies());
     this.records = new RecordTaker(setup.ring(), setup.records(), compute);
     this.backlog = new RecordBacklog(setup.ring());
@@ -232,6 +241,11 @@ public final class SigningDevice {
     if (DeviceProtocol.enclosed(asked.message(), RecordRange.class).orElse(null)
         instanceof RecordRange.AskRecords ask) {
       return answerFromRecords(asked.from(), ask.first(), /* range= */ true);
+    }
+    if (DeviceProtocol.enclosed(asked.message(), ExcerptMessage.class).orElse(null)
+        instanceof ExcerptMessage.AskExcerpt ask) {
+      excerpts.ask(ask, reply -> front.tell(new DeviceFront.Answer(asked.from(), reply)));
+      return Behaviors.same();
     }
     CopyMessage copying = DeviceProtocol.enclosed(asked.message(), CopyMessage.class).orElse(null);
     if (copying instanceof CopyMessage.KeepCopies keep) {

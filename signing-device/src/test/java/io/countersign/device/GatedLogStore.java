@@ -35,7 +35,7 @@ final class GatedLogStore implements LogStore {
             clock,
             LogLimits.SEGMENT_OCTETS);
     shut();
-    return DeviceLog.ofNew(log, clock);
+    return DeviceLog.ofNew(this, log, clock);
   }
 
   void shut() {

@@ -12,7 +12,10 @@ import akka.actor.typed.javadsl.Behaviors;
 import io.countersign.device.internal.core.Job;
 import io.countersign.device.internal.guard.BuildGate;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.node.ExcerptMessage;
 import io.countersign.protocol.internal.node.InboundBudget;
+import io.countersign.protocol.internal.node.LogExcerpt;
+import io.countersign.protocol.internal.node.LogQuestion;
 import io.countersign.protocol.internal.node.RecordRange;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.NodeLog;
@@ -738,6 +741,43 @@ class SigningDeviceTest {
 
   private ActorRef<SealedEnvelope> device(int index) {
     return devices.computeIfAbsent(index, i -> spawn(setup(i, openLog(i), DeviceLimits.DEFAULT)));
+  }
+
+  @Test
+  void readersOfTheLogHoldFewPlacesAndNeverTheCallersThread() throws IOException {
+    try (DeviceLog log = openLog(1)) {
+      List<Runnable> thread = new ArrayList<>();
+      List<String> problems = new ArrayList<>();
+      ExcerptServer server = new ExcerptServer(setup(1, log, DeviceLimits.DEFAULT), thread::add);
+      var question =
+          new LogQuestion(
+              Bench.device(1),
+              "0".repeat(32),
+              List.of(),
+              "",
+              List.of(),
+              0,
+              1,
+              LogQuestion.Position.START);
+      for (int round = 0; round < 2; round++) {
+        for (int id = 0; id <= ExcerptServer.PLACES; id++) {
+          server.ask(
+              new ExcerptMessage.AskExcerpt(id, question),
+              reply ->
+                  problems.add(
+                      ((ExcerptMessage.ExcerptRead)
+                              DeviceProtocol.enclosed(reply, ExcerptMessage.class).orElseThrow())
+                          .answer()
+                          .problem()));
+        }
+        assertThat(problems).containsExactly(LogExcerpt.Signed.BUSY);
+        problems.clear();
+        thread.forEach(Runnable::run);
+        assertThat(problems).hasSize(ExcerptServer.PLACES).containsOnly("");
+        problems.clear();
+        thread.clear();
+      }
+    }
   }
 
   private ActorRef<SealedEnvelope> spawn(DeviceSetup setup) {

@@ -123,6 +123,14 @@ final class InboxRoutes {
                           () -> new RehearsalRoutes(asker, bodies, calls).ofCard(request, card));
                   case "own" ->
                       pathPrefix(segment(), requester -> own.routes(request, card, requester));
+                  case DeviceLogRoute.PATH ->
+                      pathEnd(
+                          () ->
+                              read(
+                                  request,
+                                  caller ->
+                                      new DeviceLogRoute(setup.ring(), asker)
+                                          .read(request, caller.card(), sightOf(caller))));
                   case "history" ->
                       pathEnd(
                           () ->

@@ -79,6 +79,13 @@ final class RequestRoutes {
         path(
             "history",
             () -> onGet(() -> history.list(request, requester, Sight.ofRequester(requester)))),
+        path(
+            DeviceLogRoute.PATH,
+            () ->
+                onGet(
+                    () ->
+                        new DeviceLogRoute(setup.ring(), asker)
+                            .read(request, requester, Sight.ofRequester(requester)))),
         path("formats", () -> onGet(() -> history.formats(requester))),
         path("grants", () -> onGet(() -> mandates.grants(request, requester))),
         pathPrefix(segment(), prefix -> oneRequest(request, prefix, requester)));

@@ -248,6 +248,9 @@ class ApiDescriptionTest {
     calls.put("overviewHistory", () -> overview("/history"));
     calls.put("endedRequest", () -> overview("/history/" + request.id().hex()));
     calls.put("endedEvidence", () -> overview("/history/" + request.id().hex() + "/evidence"));
+    String excerpt = "/device-log?device=device-1&nonce=" + "0".repeat(32);
+    calls.put("requestDeviceLog", () -> api.send("/v1/requests" + excerpt, "", ""));
+    calls.put("inboxDeviceLog", () -> api.call(people, "bo", "/v1/inbox" + excerpt, ""));
     calls.put("activity", () -> overview("/activity"));
     calls.put("expiries", () -> overview("/expiries"));
     calls.put("overviewOfAuthority", () -> overview("/keys/main/chain"));

@@ -18,10 +18,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import scala.concurrent.ExecutionContext;
 
-/**
- * Sends a device one message about a key's CRLs or certificates, and awaits its reply. Thread-safe.
- */
-final class DeviceCalls {
+/** Sends a device one message, and awaits its reply. Thread-safe. */
+public final class DeviceCalls {
   /** The format version of the first build that reads messages about CRLs. */
   private static final int SINCE_VERSION = 4;
 
@@ -29,7 +27,7 @@ final class DeviceCalls {
   private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
   /** The device's build does not read the message. */
-  static final class EarlierRelease extends IllegalStateException {
+  public static final class EarlierRelease extends IllegalStateException {
     private static final long serialVersionUID = 1;
   }
 
@@ -42,7 +40,7 @@ final class DeviceCalls {
   /** Starts at the time, so that a reply to an earlier process matches no call. */
   private final AtomicLong ids = new AtomicLong(System.nanoTime());
 
-  DeviceCalls(ActorRef<SecureChannel.Message> channel, Scheduler scheduler) {
+  public DeviceCalls(ActorRef<SecureChannel.Message> channel, Scheduler scheduler) {
     this.channel = channel;
     this.scheduler = scheduler;
   }
@@ -61,7 +59,8 @@ final class DeviceCalls {
         .thenApply(CopiesKept.class::cast);
   }
 
-  private CompletionStage<Object> send(
+  /** As {@link #call}, for a message that devices read from a given format version on. */
+  public CompletionStage<Object> send(
       String device, int since, LongFunction<DeviceProtocol> message) {
     return AskPattern.<SecureChannel.Message, Map<String, Integer>>ask(
             channel, SecureChannel.ShowVersions::new, TIMEOUT, scheduler)
@@ -85,7 +84,7 @@ final class DeviceCalls {
     scheduler.scheduleOnce(pause, task, ExecutionContext.fromExecutor(Runnable::run));
   }
 
-  void answered(String device, long id, Object reply) {
+  public void answered(String device, long id, Object reply) {
     CompletableFuture<Object> call = open.get(new Call(device, id));
     if (call != null) {
       call.complete(reply);

@@ -75,7 +75,8 @@ public final class HistoryCsv {
     return seconds == 0 ? "" : Instant.ofEpochSecond(seconds).toString();
   }
 
-  static String text(String text) {
+  /** Returns one quoted cell. */
+  public static String text(String text) {
     String visible = INVISIBLE.matcher(text).replaceAll("\uFFFD");
     String inert = INNER_FORMULA.matcher(visible).replaceAll("'");
     boolean safe = inert.isEmpty() || SAFE.matcher(inert).lookingAt();

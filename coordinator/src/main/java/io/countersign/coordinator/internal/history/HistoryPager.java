@@ -45,6 +45,11 @@ public final class HistoryPager {
       this.sees = sees;
     }
 
+    /** Returns true if a key's requests by one requester, or by all if empty, may be seen. */
+    public boolean includes(String key, String requester) {
+      return sees.test(key, requester);
+    }
+
     public static Sight ofRequester(String name) {
       return new Sight(
           List.of(Terms.field("requester", List.of(name))),

@@ -25,6 +25,8 @@ import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.node.LogExcerpt;
+import io.countersign.protocol.internal.node.LogQuestion;
 import io.countersign.protocol.internal.rehearsal.Answer;
 import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -187,6 +189,13 @@ public final class ApiClient {
       path = page.isEmpty() ? path : "/v1/requests?after=" + page.get(page.size() - 1).id();
     } while (!page.isEmpty() && all.size() < REQUESTS_MAX);
     return all;
+  }
+
+  /** Returns an excerpt of a device's log, unverified. The types are internal. */
+  public LogExcerpt.Signed deviceLog(LogQuestion question) throws InterruptedException {
+    return read(
+        get("/v1/requests/device-log?" + question.parameters(), Duration.ZERO),
+        LogExcerpt.Signed.class);
   }
 
   /** Returns a page of all that this requester ever asked for. The types are internal. */

@@ -18,6 +18,8 @@ import io.countersign.deploy.client.internal.ChainedView;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.node.LogExcerpt;
+import io.countersign.protocol.internal.node.LogQuestion;
 import io.countersign.protocol.internal.rehearsal.Answer;
 import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -131,6 +133,13 @@ public final class Inbox {
    */
   public List<RequestView> list() throws InterruptedException {
     return read(call(PATH, "", Duration.ZERO), Requests.class).requests();
+  }
+
+  /** Returns an excerpt of a device's log, unverified. The types are internal. */
+  public LogExcerpt.Signed deviceLog(LogQuestion question) throws InterruptedException {
+    return read(
+        call(PATH + "/device-log?" + question.parameters(), "", Duration.ZERO),
+        LogExcerpt.Signed.class);
   }
 
   /** Returns a page of all requests for the approver's keys. The types are internal. */

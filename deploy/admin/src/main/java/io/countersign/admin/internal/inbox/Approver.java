@@ -188,6 +188,11 @@ public final class Approver implements AutoCloseable {
     return ring;
   }
 
+  /** Returns the ring's records, from record 0. */
+  public List<String> records() throws IOException, InterruptedException {
+    return records.all();
+  }
+
   public String principal() {
     return principal;
   }

@@ -1,11 +1,12 @@
 package io.countersign.deploy.cli.internal.audit;
 
+import io.countersign.deploy.cli.internal.inbox.SignaturesCommand;
 import picocli.CommandLine.Command;
 
-/** {@code countersign audit}: offline tools for auditors. */
+/** {@code countersign audit}: tools for auditors. */
 @Command(
     name = "audit",
-    description = "Check audit logs and extract evidence offline.",
+    description = "Check audit logs, list signatures and extract evidence.",
     mixinStandardHelpOptions = true,
-    subcommands = {AuditVerifyCommand.class, AuditEvidenceCommand.class})
+    subcommands = {AuditVerifyCommand.class, AuditEvidenceCommand.class, SignaturesCommand.class})
 public final class AuditCommands {}
