@@ -17,7 +17,8 @@ run_node dns pebble-challtestsrv -dns01 "$resolver" -management "$dns" -http01 '
 start_acme
 { curl -fs "http://$publisher/acme.cer" | openssl x509 -inform DER && cat "$nodes/../acme-root.pem"; } >"$work/acme-chain.pem"
 # The exit code of doctor tells nothing here, since the backups are stale.
-acme_is_good() { ! grep -E 'authority acme|ACME server' <<<"$(cs doctor 2>&1 || true)"; }
+acme_findings() { grep -E 'authority acme|ACME server' <<<"$(cs doctor 2>&1 || true)"; }
+acme_is_good() { ! acme_findings; }
 eventually curl -fs --cacert "$acme_tls" "${directory%/*}/health"
 eventually acme_is_good
 # With an hour left, no order succeeds. The servers follow the renewal without a restart.
@@ -25,7 +26,9 @@ must cs ca init --renew --key acme --days 1h -o short.pem
 says 0 'authority acme: .*nothing is issued' cs status
 read -ra cure < <(grep -o "ca init --renew[^']*" said)
 must cs "${cure[@]}"
-eventually acme_is_good
+# A renewal replaces the chain, which is reported. No other finding remains.
+only_chain_is_reported() { [[ $(acme_findings) =~ ^advice:[[:print:]]*chain\ was\ replaced[[:print:]]*$ ]]; }
+eventually only_chain_is_reported
 # The key that takes over at the end. It is Ed25519 because that needs no primes.
 must cs key add acme2 --type ed25519 --purpose x509,crl --unlock file --yes --wait "$limit"
 must cs ca issue --key acme-root --for-key acme2 --profile intermediate --subject 'CN=Second ACME CA' -o acme2.pem
