@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.check.PauseFile;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.DeviceCondition;
@@ -27,6 +28,9 @@ record DeviceConditions(DeviceSetup setup, ShareLocks locks, StoredShares stored
     }
     if (!stored.areIntact(ring.keysOf(setup.name()))) {
       found.add(DeviceCondition.SHARE_NOT_STORED);
+    }
+    if (setup.shares().pauseFile().flatMap(PauseFile::read).isPresent()) {
+      found.add(DeviceCondition.PAUSED);
     }
     return found;
   }

@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.check.PauseFile;
 import io.countersign.device.internal.check.ShareInventory;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -20,6 +21,11 @@ record DeviceInventory(ShareLocks locks, ShareSource shares, DeviceLog log, Nonc
   @Override
   public Optional<String> restoreId() {
     return log.restoration().map(Restoration::id);
+  }
+
+  @Override
+  public Optional<String> localPause() {
+    return shares.pauseFile().flatMap(PauseFile::read);
   }
 
   @Override

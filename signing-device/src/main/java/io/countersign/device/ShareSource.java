@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.check.PauseFile;
 import io.countersign.protocol.engine.VaultKey;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
@@ -28,6 +29,11 @@ public interface ShareSource {
 
   /** Returns the share directory. A device without one takes no part in a resharing. */
   default Optional<Path> folder() {
+    return Optional.empty();
+  }
+
+  /** Returns the file by which the site's operator pauses the device. The type is internal. */
+  default Optional<PauseFile> pauseFile() {
     return Optional.empty();
   }
 

@@ -89,6 +89,7 @@ public final class SigningDevice {
   private final ShareInventory inventory;
   private final ShareLocks locks;
   private final NonceBook nonces;
+  private final Optional<PauseFileWatch> pauseWatch;
   private final UnlockHandler unlocking;
   private final JobRunner jobs;
   private final ReshareRunner resharing;
@@ -118,6 +119,7 @@ public final class SigningDevice {
     this.nonces =
         new NonceBook(setup.vault().engine(), setup.random(), setup.identity(), this::monotonic);
     this.inventory = new DeviceInventory(locks, setup.shares(), setup.log(), nonces);
+    this.pauseWatch = setup.shares().pauseFile().map(file -> new PauseFileWatch(file, setup.log()::append));
     this.compute =
         context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMPUTE_DISPATCHER));
     this.unlocking = new UnlockHandler(lockSetup, locks, compute, setup.limits().approvals());
@@ -208,6 +210,7 @@ public final class SigningDevice {
     }
     jobs.tick();
     nonces.expire();
+    pauseWatch.ifPresent(PauseFileWatch::tick);
     unlocking.settle();
     resharing.tick();
     return step(new Input.Tick(now(), monotonic()));

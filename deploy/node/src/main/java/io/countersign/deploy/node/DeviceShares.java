@@ -1,5 +1,6 @@
 package io.countersign.deploy.node;
 
+import io.countersign.device.internal.check.PauseFile;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.device.ShareSource;
 import io.countersign.device.ShareVault;
@@ -31,6 +32,11 @@ record DeviceShares(NodeConfig.DevicePart device, Ring ring, String name, Secret
   @Override
   public Optional<Path> folder() {
     return Optional.of(device.shares());
+  }
+
+  @Override
+  public Optional<PauseFile> pauseFile() {
+    return Optional.of(PauseFile.beside(device.shares()));
   }
 
   @Override

@@ -15,7 +15,9 @@ public enum DeviceCondition {
   BUILD_NOT_NAMED("build-not-named"),
 
   /** It still uses a share whose file has since been deleted or changed. */
-  SHARE_NOT_STORED("share-not-stored");
+  SHARE_NOT_STORED("share-not-stored"),
+  /** Its site's operator has paused it. */
+  PAUSED("paused");
 
   private final String label;
 

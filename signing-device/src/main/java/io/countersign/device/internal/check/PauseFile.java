@@ -1,0 +1,52 @@
+package io.countersign.device.internal.check;
+
+import io.countersign.protocol.internal.io.DurableFiles;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.NoSuchFileException;
+import java.util.Optional;
+import java.nio.file.Path;
+import io.countersign.protocol.evidence.internal.form.Remarks;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * The file by which a site's operator pauses their own device. Its presence is the pause, and its
+ * text says who paused, when and why. The device copies the text to a second file once it has logged
+ * it, which shows the operator that the running build obeys the file.
+ */
+public record PauseFile(Path path) {
+  private static final int MAX_BYTES = 1024;
+
+  /** Returns the file of the device with this share directory. */
+  public static PauseFile beside(Path shares) {
+    return new PauseFile(shares.resolveSibling("paused"));
+  }
+
+  /** Returns the file with the pause that the device has logged. */
+  public PauseFile logged() {
+    return new PauseFile(path.resolveSibling(path.getFileName() + ".logged"));
+  }
+
+  /** Returns the text as one line, or empty without a pause. An unreadable file is a pause. */
+  public Optional<String> read() {
+    try (InputStream in = Files.newInputStream(path)) {
+      String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
+      String line = Remarks.normalize(text.replaceAll("[\\p{Cc}\\p{Cf}]", " "));
+      return Optional.of(line.isEmpty() ? "its operator gave no reason" : line);
+    } catch (NoSuchFileException none) {
+      return Optional.empty();
+    } catch (IOException e) {
+      return Optional.of("its file 'paused' cannot be read");
+    }
+  }
+
+  /** Stores a pause durably, or ends the pause if the text is empty. */
+  public void write(Optional<String> text) throws IOException {
+    if (text.isPresent()) {
+      DurableFiles.replace(path, (text.get() + "\n").getBytes(StandardCharsets.UTF_8));
+    } else if (Files.deleteIfExists(path)) {
+      DurableFiles.syncParent(path);
+    }
+  }
+}

@@ -1,0 +1,67 @@
+package io.countersign.device;
+
+import java.util.ArrayList;
+import java.util.concurrent.CompletableFuture;
+import java.nio.file.Files;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.nio.file.Path;
+import io.countersign.device.internal.check.PauseFile;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class PauseFileWatchTest {
+  @TempDir private Path directory;
+  private final List<String> kinds = new ArrayList<>();
+  private CompletableFuture<Boolean> synced = CompletableFuture.completedFuture(true);
+
+  private PauseFile file() {
+    return PauseFile.beside(directory.resolve("shares"));
+  }
+
+  private PauseFileWatch started() {
+    return new PauseFileWatch(file(), entries -> {
+      kinds.add(entries.get(0).kind());
+      return synced;
+    });
+  }
+
+  @Test
+  void logsEachChangeOnceAcrossRestarts() throws IOException {
+    started().tick();
+    file().write(Optional.of("theft"));
+    started().tick();
+    started().tick();
+    file().write(Optional.empty());
+    started().tick();
+    started().tick();
+
+    assertThat(kinds).containsExactly("node-paused-locally", "node-resumed-locally");
+  }
+
+  @Test
+  void confirmsOnlyWhatTheLogHolds() throws IOException {
+    PauseFileWatch watch = started();
+    file().write(Optional.of("theft"));
+    synced = CompletableFuture.failedFuture(new IOException("full"));
+    watch.tick();
+    assertThat(file().logged().read()).isEmpty();
+
+    synced = CompletableFuture.completedFuture(true);
+    watch.tick();
+    assertThat(file().logged().read()).contains("theft");
+  }
+
+  @Test
+  void anyFileIsAPause() throws IOException {
+    Files.writeString(file().path(), "\ufefftwo\r\nlines\r\n");
+    assertThat(file().read()).contains("two lines");
+    Files.writeString(file().path(), "");
+    assertThat(file().read()).isPresent();
+    Files.delete(file().path());
+    Files.createDirectory(file().path());
+    assertThat(file().read().orElseThrow()).contains("cannot be read");
+  }
+}
