@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { run, start, stopAll } from './commands.js';
+import { pauseAndResume } from './pausing.js';
 import { chooseFolder, decide, enrol, launch, newPerson, openRequest, signIn } from './people.js';
 import { approved, ask, at, finish } from './team.js';
 
@@ -54,6 +55,7 @@ try {
   writeFileSync('dist/SHA256SUMS', execFileSync('sha256sum', ['app.tar', 'docs/notes.txt'], { cwd: 'dist' }));
   await release(uma, 'index.conf', 'after = signing.conf, sign = [{files = SHA256SUMS, as = sshsig, key = main}]',
     'Your copies match 1 of 1', '2 of 2 lines of SHA256SUMS are files signed in that round');
+  await pauseAndResume(uma);
   assert.deepEqual(uma.problems, []);
 } catch (error) {
   console.error('The page:', await uma.page.locator('body').innerText(), uma.problems);

@@ -4,6 +4,7 @@ import { Session } from './core/session.js';
 import { Store } from './core/store.js';
 import { accountPage } from './pages/account.js';
 import { enrol } from './pages/enrol.js';
+import { pauseControls } from './pages/pause.js';
 import { routes } from './pages/routes.js';
 import { wordList } from './pages/key-parts.js';
 import { signIn } from './pages/sign-in.js';
@@ -48,7 +49,7 @@ async function enter(session) {
     if (ended.aborted) return;
   }
   const permitted = routes.filter((route) => !(route.approvers && session.viewer));
-  showFrame(session.ringName, [...permitted, { path: 'account', title: 'Account', render: accountPage }], session);
+  showFrame(session.ringName, [...permitted, { path: 'account', title: 'Account', render: accountPage }], session, session.viewer ? {} : pauseControls(session));
   while (!ended.aborted) {
     if (session.viewer || session.ring.lists(session.card)) await refreshAfter(session, 30);
     else session.end("The ring's record has revoked or replaced your keys. If you made a new key pair, sign in again. Otherwise ask the operator.");

@@ -33,8 +33,9 @@ export function showGate({ site = '', title, above, below }, ...children) {
  * @param {string} site
  * @param {import('./router.js').Route<S>[]} routes including one with the path `account`
  * @param {S} session
+ * @param {{action?: Child, banner?: Child}} [extras] a button in the navigation, and what stands above every page
  */
-export function showFrame(site, routes, session) {
+export function showFrame(site, routes, session, { action, banner } = {}) {
   /** @param {string} path @param {string} symbol @param {Child} text */
   const link = (path, symbol, text) => h('a', { href: `#/${path}` }, icon(symbol), h('span', {}, text));
   const outlet = h('main', { class: 'stack', tabindex: -1 });
@@ -42,10 +43,10 @@ export function showFrame(site, routes, session) {
   skip.className = 'skip';
   const side = h('header', { class: 'side' }, skip, brand(site),
     h('nav', { 'aria-label': 'Pages' }, routes.map((route) => route.icon && link(route.path, route.icon, route.title))),
-    h('div', { class: 'who' },
+    h('div', { class: 'who' }, action,
       link('account', 'person', [h('span', { class: 'sr-only' }, 'Account of '), safeText(session.name)]),
       button([icon('leave'), h('span', {}, 'Sign out')], () => session.end('You have signed out.'), 'quiet')));
-  replacePage(h('div', { class: 'frame' }, side, outlet));
+  replacePage(h('div', { class: 'frame' }, side, h('div', { class: 'frame-body stack' }, banner, outlet)));
   startRouter(routes, session, outlet, (path) => {
     for (const each of side.querySelectorAll('a')) {
       if (each.hash === `#/${path}`) each.setAttribute('aria-current', 'page');

@@ -20,6 +20,7 @@ const ICONS = {
   people: 'M9 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8M2 20c1-6 13-6 14 0m0-16c4 1 4 7 0 8m3 4q2 1 3 4',
   person: 'M12 4a4 4 0 1 0 0 8 4 4 0 0 0 0-8M5 20c1-6 13-6 14 0',
   leave: 'M10 4H5v16h5m5-12 4 4-4 4m4-4H9',
+  pause: `${CIRCLE}m-2 6v6m4-6v6`,
   ok: `${CIRCLE}m-4 9 3 3 5-6`,
   warn: 'M12 4l10 16H2zm0 6v4m0 3v.1',
   bad: `${CIRCLE}M9 9l6 6m0-6-6 6`,
