@@ -88,6 +88,7 @@ nav:
           - operate/monitoring.md
           - operate/notifications.md
           - operate/backups.md
+          - operate/pausing.md
           - operate/recovery.md
           - operate/upgrading.md
           - operate/older-rings.md

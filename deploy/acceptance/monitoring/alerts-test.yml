@@ -514,3 +514,15 @@ tests:
         eval_time: 50m
         exp_samples:
           - {labels: '{cluster="a", cause="lock-behind", subject="main"}', value: 1}
+
+  - interval: 1m
+    input_series:
+      - series: countersign_pause_timestamp_seconds{cluster="a", subject="key main", person="ada", reason="theft"}
+        values: _x30 1800+0x70
+    alert_rule_test:
+      - {eval_time: 29m, alertname: CountersignPaused, exp_alerts: []}
+    promql_expr_test:
+      - expr: sum without (alertname, alertstate, severity) (ALERTS{alertname="CountersignPaused", alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{cluster="a", subject="key main", person="ada", reason="theft"}', value: 1}

@@ -11,8 +11,16 @@ groups:
           description: '"countersign status" prints the cure.'
           manual: operate/operating.md#findings
 
+      - alert: CountersignPaused
+        expr: max by (cluster, subject, person, reason) (countersign_pause_timestamp_seconds)
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.person }} paused {{ $labels.subject }} at {{ $value | humanizeTimestamp }}: {{ $labels.reason }}'
+          description: 'Once the danger is over, a quorum runs "countersign resume".'
+          manual: operate/pausing.md
+
       - alert: CountersignNeedsStep
-        expr: max by (cluster, cause, subject) (countersign_finding{state="needs-step"})
+        expr: max by (cluster, cause, subject) (countersign_finding{state="needs-step", cause!="paused"})
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -1,16 +1,16 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.check.PauseFile;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.log.LogEntry;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.io.IOException;
-import java.util.List;
-import io.countersign.protocol.log.LogEntry;
 import org.slf4j.LoggerFactory;
-import java.util.Map;
-import java.util.Optional;
-import io.countersign.device.internal.check.PauseFile;
 
 /** Logs each change of a device's {@link PauseFile}. Confined to the device actor. */
 final class PauseFileWatch {

@@ -119,7 +119,8 @@ public final class SigningDevice {
     this.nonces =
         new NonceBook(setup.vault().engine(), setup.random(), setup.identity(), this::monotonic);
     this.inventory = new DeviceInventory(locks, setup.shares(), setup.log(), nonces);
-    this.pauseWatch = setup.shares().pauseFile().map(file -> new PauseFileWatch(file, setup.log()::append));
+    this.pauseWatch =
+        setup.shares().pauseFile().map(file -> new PauseFileWatch(file, setup.log()::append));
     this.compute =
         context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMPUTE_DISPATCHER));
     this.unlocking = new UnlockHandler(lockSetup, locks, compute, setup.limits().approvals());
@@ -493,6 +494,7 @@ public final class SigningDevice {
   }
 
   private DeviceProtocol report(Effect.Report report) {
+    pauseWatch.ifPresent(PauseFileWatch::tick);
     List<String> ready = locks.ready();
     List<DeviceProtocol.AlarmCount> alarms = new ArrayList<>(setup.gate().raised());
     conditions.find(ready).forEach(one -> alarms.add(one.alarm()));

@@ -1,16 +1,17 @@
 package io.countersign.device;
 
-import java.util.ArrayList;
-import java.util.concurrent.CompletableFuture;
-import java.nio.file.Files;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.device.internal.check.PauseFile;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Path;
-import io.countersign.device.internal.check.PauseFile;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.io.TempDir;
 
 class PauseFileWatchTest {
   @TempDir private Path directory;
@@ -22,10 +23,12 @@ class PauseFileWatchTest {
   }
 
   private PauseFileWatch started() {
-    return new PauseFileWatch(file(), entries -> {
-      kinds.add(entries.get(0).kind());
-      return synced;
-    });
+    return new PauseFileWatch(
+        file(),
+        entries -> {
+          kinds.add(entries.get(0).kind());
+          return synced;
+        });
   }
 
   @Test

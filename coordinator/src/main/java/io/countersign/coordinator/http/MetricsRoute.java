@@ -49,6 +49,7 @@ record MetricsRoute(
     return Stream.of(
             List.<MetricSnapshot>of(
                 FindingMetric.of(assessment.findings()),
+                FindingMetric.ofPauses(found.pauses()),
                 FindingMetric.ofNodes(assessment.parties())),
             Metrics.ofKeys(assessment.margins(), reports, ring),
             Metrics.ofCopies(CopyState.best(found.copies())),

@@ -15,6 +15,8 @@ import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.evidence.internal.quorum.ApprovalV2;
 import io.countersign.protocol.evidence.internal.quorum.DissentV2;
 import io.countersign.protocol.guard.SatelliteOrder;
+import io.countersign.protocol.internal.pause.Pause;
+import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -30,16 +32,22 @@ final class Signable {
 
   /** For each type, the name in which a payload is made. */
   private static final Map<String, Function<byte[], String>> AUTHORS =
-      Map.of(
-          Approval.TYPE, Signable::approver,
-          Dissent.TYPE, Signable::dissenter,
-          AgentCall.TYPE, payload -> Json.read(CHECK, payload, AgentCall.class).agent(),
-          Enrolment.TYPE, payload -> Enrolment.read(payload).name(),
-          SatelliteOrder.TYPE, payload -> Json.read(CHECK, payload, SatelliteOrder.class).by(),
-          UnlockStatement.TYPE, payload -> Json.read(CHECK, payload, UnlockStatement.class).agent(),
-          Statement.TYPE, payload -> Json.read(CHECK, payload, Statement.class).agent(),
-          Revocation.TYPE, payload -> Json.read(CHECK, payload, Revocation.class).principal(),
-          DelegationCertificate.TYPE, Signable::principal);
+      Map.ofEntries(
+          Map.entry(Approval.TYPE, Signable::approver),
+          Map.entry(Dissent.TYPE, Signable::dissenter),
+          Map.entry(AgentCall.TYPE, payload -> Json.read(CHECK, payload, AgentCall.class).agent()),
+          Map.entry(Enrolment.TYPE, payload -> Enrolment.read(payload).name()),
+          Map.entry(
+              SatelliteOrder.TYPE, payload -> Json.read(CHECK, payload, SatelliteOrder.class).by()),
+          Map.entry(
+              UnlockStatement.TYPE,
+              payload -> Json.read(CHECK, payload, UnlockStatement.class).agent()),
+          Map.entry(Statement.TYPE, payload -> Json.read(CHECK, payload, Statement.class).agent()),
+          Map.entry(
+              Revocation.TYPE, payload -> Json.read(CHECK, payload, Revocation.class).principal()),
+          Map.entry(DelegationCertificate.TYPE, Signable::principal),
+          Map.entry(Pause.TYPE, payload -> Json.read(CHECK, payload, Pause.class).person()),
+          Map.entry(Resume.TYPE, payload -> Json.read(CHECK, payload, Resume.class).person()));
 
   private Signable() {}
 

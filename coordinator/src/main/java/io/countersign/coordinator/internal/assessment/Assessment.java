@@ -36,6 +36,8 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
         new Parties(ring, facts.reports().map(Facts.Reports::status), signs.orElse(Signs.NONE))
             .all();
     List<Finding> findings = new ArrayList<>(RecordFindings.of(facts));
+    findings.addAll(PauseFindings.of(facts.pauses()));
+    shares.map(PauseFindings::ofDevices).ifPresent(findings::addAll);
     // Before the rest, whose cures need valid cards.
     findings.addAll(ExpiryFindings.of(ring, facts.now(), shares));
     if (shares.isPresent()) {
@@ -81,7 +83,7 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
 
   /** Returns this assessment with findings from facts that only the caller can reach. */
   public Assessment with(List<Finding> more) {
-    // A service that was asked has said more than the coordinator knows of it.
+    // A service or a paused device on this machine has said more than the coordinator knows of it.
     List<String> asked =
         more.stream().filter(one -> one.state().isFault()).map(Finding::subject).toList();
     Stream<Finding> kept =
@@ -89,7 +91,11 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
             .filter(
                 one ->
                     !asked.contains(one.subject())
-                        || one.knownCause().filter(FindingCause::isServiceState).isEmpty());
+                        || one.knownCause()
+                            .filter(
+                                cause ->
+                                    cause.isServiceState() || cause == FindingCause.DEVICE_PAUSED)
+                            .isEmpty());
     return new Assessment(margins, Stream.concat(kept, more.stream()).toList(), parties);
   }
 

@@ -4,6 +4,7 @@ import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
+import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
@@ -28,18 +29,23 @@ public record Facts(
     List<TokenView> tokens,
     AuthorityFacts authorities,
     List<IssuerFindings.Issuer> issuers,
-    Optional<CopyReceipts> receipts) {
+    Optional<CopyReceipts> receipts,
+    List<PauseView> pauses) {
   /** Creates facts that leave authorities and issuers aside. */
   public Facts(Ring ring, Instant now, Optional<Reports> reports, List<TokenView> tokens) {
-    this(ring, now, reports, tokens, AuthorityFacts.NONE, List.of(), Optional.empty());
+    this(ring, now, reports, tokens, AuthorityFacts.NONE, List.of(), Optional.empty(), List.of());
   }
 
   public Facts with(AuthorityFacts authorities, List<IssuerFindings.Issuer> issuers) {
-    return new Facts(ring, now, reports, tokens, authorities, issuers, receipts);
+    return new Facts(ring, now, reports, tokens, authorities, issuers, receipts, pauses);
   }
 
   public Facts with(CopyReceipts known) {
-    return new Facts(ring, now, reports, tokens, authorities, issuers, Optional.of(known));
+    return new Facts(ring, now, reports, tokens, authorities, issuers, Optional.of(known), pauses);
+  }
+
+  public Facts withPauses(List<PauseView> listed) {
+    return new Facts(ring, now, reports, tokens, authorities, issuers, receipts, listed);
   }
 
   /** Returns the state of each listed copy, by its receipts too. */

@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
  */
 public enum FindingCause {
   // The ring: docs/reference/codes.md
+  PAUSED,
+  DEVICE_PAUSED,
   KEY_LOST,
   KEY_LOCKED,
   LOCK_LOST,

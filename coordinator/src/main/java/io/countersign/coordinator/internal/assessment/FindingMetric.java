@@ -1,8 +1,11 @@
 package io.countersign.coordinator.internal.assessment;
 
+import io.countersign.coordinator.internal.pause.PauseView;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Findings as a Prometheus gauge, the same in every process that has any. */
 public final class FindingMetric {
@@ -24,6 +27,35 @@ public final class FindingMetric {
                 .build());
       }
     }
+    return gauge.build();
+  }
+
+  /** Returns the time of each pause in force, labelled with its target, person and reason. */
+  public static GaugeSnapshot ofPauses(List<PauseView> pauses) {
+    GaugeSnapshot.Builder gauge =
+        GaugeSnapshot.builder()
+            .name("countersign_pause_timestamp_seconds")
+            .help("Start of each pause that no quorum has ended.");
+    Map<Labels, Long> earliest = new LinkedHashMap<>();
+    for (PauseView one : PauseFindings.inForce(pauses)) {
+      earliest.merge(
+          Labels.of(
+              "subject",
+              PauseFindings.subject(one),
+              "person",
+              one.person(),
+              "reason",
+              one.reason()),
+          one.issued(),
+          Math::min);
+    }
+    earliest.forEach(
+        (labels, issued) ->
+            gauge.dataPoint(
+                GaugeSnapshot.GaugeDataPointSnapshot.builder()
+                    .labels(labels)
+                    .value(issued.doubleValue())
+                    .build()));
     return gauge.build();
   }
 

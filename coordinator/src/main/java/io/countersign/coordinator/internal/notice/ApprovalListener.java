@@ -1,5 +1,7 @@
 package io.countersign.coordinator.internal.notice;
 
+import io.countersign.coordinator.internal.pause.PauseView;
+import io.countersign.protocol.evidence.Ring;
 import java.util.Set;
 
 /**
@@ -41,4 +43,7 @@ public interface ApprovalListener {
    * @param reason why it is refused or expired, which may quote people; otherwise empty
    */
   void ended(AnnouncedRequest request, String state, String reason);
+
+  /** Reports a pause once when it begins, and once when a quorum ends it. */
+  default void pauseChanged(Ring ring, PauseView pause) {}
 }

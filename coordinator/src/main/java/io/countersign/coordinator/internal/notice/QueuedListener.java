@@ -1,5 +1,7 @@
 package io.countersign.coordinator.internal.notice;
 
+import io.countersign.coordinator.internal.pause.PauseView;
+import io.countersign.protocol.evidence.Ring;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -46,6 +48,11 @@ public final class QueuedListener implements ApprovalListener {
   @Override
   public void ended(AnnouncedRequest request, String state, String reason) {
     executor.execute(() -> listener.ended(request, state, reason));
+  }
+
+  @Override
+  public void pauseChanged(Ring ring, PauseView pause) {
+    executor.execute(() -> listener.pauseChanged(ring, pause));
   }
 
   private static Thread thread(Runnable work) {

@@ -144,7 +144,9 @@ final class RootLine {
     Map<String, Use> needed = new HashMap<>();
     if (parsed.hasMatchedOption("--card")
         || parsed.hasMatchedOption("--connection")
-        || WITH_CARD.matcher(name).matches()) {
+        || WITH_CARD.matcher(name).matches()
+        || (name.matches("pause|resume")
+            && option("--device").or(() -> option("--conf")).isEmpty())) {
       Map.of(
               "--card",
               "COUNTERSIGN_CARD",
@@ -205,6 +207,9 @@ final class RootLine {
           run.export(
               one.getKey(), value.startsWith("pkcs11:") ? value : run.lend(value, one.getValue()));
         }
+      }
+      if (name.equals("pause")) {
+        run.export("SUDO_USER", variable("SUDO_USER").orElse("root"));
       }
       if (name.equals("doctor")) {
         run.export(UnitReport.VARIABLE, UnitReport.ofHost(place.home()).text());

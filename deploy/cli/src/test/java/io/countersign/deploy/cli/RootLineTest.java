@@ -28,6 +28,8 @@ class RootLineTest {
     assertThat(variables("backup restore a.backup --card a.card"))
         .contains("COUNTERSIGN_PIN_FILE")
         .doesNotContain("COUNTERSIGN_CARD");
+    assertThat(variables("pause --device amber")).isEmpty();
+    assertThat(variables("resume --all")).contains("COUNTERSIGN_CARD", "COUNTERSIGN_CONNECTION");
     assertThat(variables("backup release restore.request"))
         .contains("COUNTERSIGN_CARD", "COUNTERSIGN_PIN_FILE");
     assertThat(variables("doctor --card a.card --pin-file pin"))

@@ -20,6 +20,7 @@ import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.history.HistoryPage;
 import io.countersign.coordinator.internal.history.HistoryQuery;
 import io.countersign.coordinator.internal.history.UsedFormats;
+import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.coordinator.internal.retention.ArchivingView;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeKeys;
@@ -392,6 +393,18 @@ public final class ApiClient {
   /** Lists all delegations and roles of a ring of version 3. The type is internal. */
   public List<DelegationView> delegations() throws InterruptedException {
     return read(get("/v1/delegations", Duration.ZERO), DelegationView.Listing.class).delegations();
+  }
+
+  /** Lists the pauses in force and the latest that ended. The type is internal. */
+  public List<PauseView> pauses() throws InterruptedException {
+    try {
+      return read(get("/v1/pauses", Duration.ZERO), PauseView.Listing.class).pauses();
+    } catch (ApiException e) {
+      if (e.status() != NOT_FOUND) {
+        throw e;
+      }
+      return List.of();
+    }
   }
 
   /** Passes on a rehearsal's question, and returns its answer so far. The types are internal. */

@@ -11,6 +11,7 @@ import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.history.HistoryPage;
 import io.countersign.coordinator.internal.history.HistoryQuery;
+import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.coordinator.internal.request.ReleaseView;
 import io.countersign.deploy.client.internal.CardCalls;
 import io.countersign.deploy.client.internal.CardConnection;
@@ -243,6 +244,25 @@ public final class Inbox {
    */
   public InboxView dissent(String id, String dissent) throws InterruptedException {
     return read(call(PATH + "/" + id + "/dissent", dissent, Duration.ZERO), InboxView.class);
+  }
+
+  /** Lists the pauses in force and the latest that ended, unverified. The type is internal. */
+  public List<PauseView> pauses() throws InterruptedException {
+    return find(PATH + "/pauses").map(Inbox::readPauses).orElse(List.of());
+  }
+
+  /** Submits a pause that this card signed, and returns the {@link #pauses}. Idempotent. */
+  public List<PauseView> pause(String signed) throws InterruptedException {
+    return readPauses(call(PATH + "/pauses", signed, Duration.ZERO));
+  }
+
+  /** Submits this card's consent to end pauses, and returns the {@link #pauses}. Idempotent. */
+  public List<PauseView> resume(String signed) throws InterruptedException {
+    return readPauses(call(PATH + "/pauses/resume", signed, Duration.ZERO));
+  }
+
+  private static List<PauseView> readPauses(byte[] body) {
+    return read(body, PauseView.Listing.class).pauses();
   }
 
   /** Returns the rehearsals' questions that wait for this card. Their type is internal. */

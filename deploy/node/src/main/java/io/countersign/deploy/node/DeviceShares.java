@@ -1,9 +1,9 @@
 package io.countersign.deploy.node;
 
-import io.countersign.device.internal.check.PauseFile;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.device.ShareSource;
 import io.countersign.device.ShareVault;
+import io.countersign.device.internal.check.PauseFile;
 import io.countersign.device.internal.log.CertificateCopies;
 import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.ShareSealing;

@@ -1,19 +1,19 @@
 package io.countersign.device.internal.check;
 
+import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.internal.io.DurableFiles;
-import java.nio.file.Files;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.NoSuchFileException;
-import java.util.Optional;
-import java.nio.file.Path;
-import io.countersign.protocol.evidence.internal.form.Remarks;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * The file by which a site's operator pauses their own device. Its presence is the pause, and its
- * text says who paused, when and why. The device copies the text to a second file once it has logged
- * it, which shows the operator that the running build obeys the file.
+ * text says who paused, when and why. The device copies the text to a second file once it has
+ * logged it, which shows the operator that the running build obeys the file.
  */
 public record PauseFile(Path path) {
   private static final int MAX_BYTES = 1024;

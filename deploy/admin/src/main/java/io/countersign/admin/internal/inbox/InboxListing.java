@@ -5,7 +5,9 @@ import io.countersign.admin.Listener;
 import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.assessment.LiveGrant;
+import io.countersign.coordinator.internal.assessment.PauseFindings;
 import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.coordinator.internal.request.GrantUses;
 import io.countersign.coordinator.internal.request.OversightViews;
 import io.countersign.deploy.client.ApiException;
@@ -19,6 +21,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.subject.NamedFile;
 import java.util.ArrayList;
@@ -43,7 +46,8 @@ public record InboxListing(
     boolean rehearsal,
     List<DelegationView> delegations,
     List<LiveGrant> grants,
-    Map<String, Release> releases) {
+    Map<String, Release> releases,
+    List<PauseView> pauses) {
   /** Each request that is verified costs a signature by the card, which may take a second. */
   private static final int MOST_VERIFIED = 25;
 
@@ -164,7 +168,10 @@ public record InboxListing(
         awaitsRehearsal(person),
         seats.delegations(),
         OversightViews.grants(views),
-        releases);
+        releases,
+        Feature.PAUSES.in(person.ring().formatVersion())
+            ? PauseFindings.inForce(person.inbox().pauses())
+            : List.of());
   }
 
   /** Adds the release of a batch if it is whole, and otherwise returns a warning. */
@@ -289,6 +296,7 @@ public record InboxListing(
     result.put("grants", grants);
     result.put("rehearsal", rehearsal);
     result.put("delegations", delegations);
+    result.put("pauses", pauses);
     return result;
   }
 }

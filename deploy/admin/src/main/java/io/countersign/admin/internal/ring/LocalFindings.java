@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.ring;
 
 import io.countersign.admin.internal.backup.StandbyReport;
+import io.countersign.admin.internal.pause.SitePause;
 import io.countersign.admin.internal.service.ServiceHealth;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
@@ -13,12 +14,16 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The findings that only this machine can make: of its hot standbys and its crypto services. */
+/**
+ * The findings that only this machine can make: of its paused devices, hot standbys and crypto
+ * services.
+ */
 public final class LocalFindings {
   private LocalFindings() {}
 
   public static List<Finding> of(RingFolder folder) throws InterruptedException {
     List<Finding> found = new ArrayList<>(ServiceHealth.findings(folder));
+    found.addAll(SitePause.findings(folder));
     try {
       for (CopyState copy : StandbyReport.failing(folder)) {
         String subject = "hot standby of " + copy.party();

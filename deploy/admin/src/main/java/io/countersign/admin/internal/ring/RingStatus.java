@@ -17,7 +17,9 @@ import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.LiveGrant;
 import io.countersign.coordinator.internal.assessment.Margin;
+import io.countersign.coordinator.internal.assessment.PauseFindings;
 import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.RingFolder;
@@ -46,6 +48,7 @@ public record RingStatus(
     List<LiveGrant> grants,
     List<CopyState> copies,
     RunningBuilds running,
+    List<PauseView> pauses,
     Assessment assessment) {
   /** What takes longer is shown as unknown, and left to {@code doctor}. */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -82,6 +85,7 @@ public record RingStatus(
         reports.oversight().grants(),
         facts.copies().stream().map(copy -> StandbyReport.judge(folder, copy)).toList(),
         running,
+        PauseFindings.inForce(facts.pauses()),
         UnfinishedChange.addTo(Assessment.of(facts), folder, session.api())
             .with(LocalFindings.of(folder))
             .with(MixedFormats.find(session.ring(), session.api())));
@@ -97,6 +101,7 @@ public record RingStatus(
     return PolicyDetails.exist(ring)
         ? tree.putPOJO("locks", locks.shares())
             .putPOJO("delegations", delegations)
+            .putPOJO("pauses", pauses)
             .putPOJO("copies", copies)
         : tree;
   }

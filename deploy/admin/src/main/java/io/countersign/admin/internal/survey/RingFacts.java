@@ -11,6 +11,7 @@ import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,8 @@ public final class RingFacts {
         serves ? api.tokens() : List.of(),
         new AuthoritySurvey(api.connections(), ring, timeout).all(),
         IssuerSurvey.of(IssuerFindings.identities(ring), timeout),
-        Optional.empty());
+        Optional.empty(),
+        serves && Feature.PAUSES.in(ring.formatVersion()) ? api.pauses() : List.of());
   }
 
   /** Returns what is known while no coordinator answers. */

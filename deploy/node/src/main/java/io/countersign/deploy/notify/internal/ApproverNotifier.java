@@ -6,10 +6,12 @@ import io.countersign.coordinator.internal.notice.AnnouncedRefusal;
 import io.countersign.coordinator.internal.notice.AnnouncedRequest;
 import io.countersign.coordinator.internal.notice.Announcement;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
+import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NotifyConfig;
 import io.countersign.deploy.notify.internal.ReleaseNotices.Draft;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -121,6 +123,19 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
                     Optional.empty())));
   }
 
+  /** Sends on queues of its own, because a stolen requester can fill those for requests. */
+  @Override
+  public void pauseChanged(Ring ring, PauseView pause) {
+    Notice notice = Notice.ofPause(ring, pause);
+    UUID id = UUID.nameUUIDFromBytes((notice.event() + pause.id()).getBytes(UTF_8));
+    dispatch(
+        queue("pause"),
+        config ->
+            messages(config, notice, id)
+                .forEach(
+                    one -> offer(queue("pause-" + one.channel()), one.where(), one.delivery())));
+  }
+
   Draft draft(NotifyConfig config, AnnouncedRequest request, Announcement announcement)
       throws InterruptedException {
     return new Draft(
@@ -152,9 +167,13 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
   }
 
   private void dispatch(Dispatch dispatch) {
+    dispatch(notices, dispatch);
+  }
+
+  private void dispatch(DeliveryQueue queue, Dispatch dispatch) {
     Path file = directory.resolve(NotifyConfig.FILE);
     offer(
-        notices,
+        queue,
         "anyone",
         () -> {
           try {
@@ -201,11 +220,12 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
   }
 
   private void send(Message message) {
-    DeliveryQueue queue =
-        queues.computeIfAbsent(
-            message.channel(),
-            channel -> new DeliveryQueue("notify-" + channel, CAPACITY, pauses, LOG));
-    offer(queue, message.where(), message.delivery());
+    offer(queue(message.channel()), message.where(), message.delivery());
+  }
+
+  private DeliveryQueue queue(String name) {
+    return queues.computeIfAbsent(
+        name, unused -> new DeliveryQueue("notify-" + name, CAPACITY, pauses, LOG));
   }
 
   private static void offer(DeliveryQueue queue, String where, DeliveryQueue.Delivery delivery) {

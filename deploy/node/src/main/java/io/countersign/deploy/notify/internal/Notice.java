@@ -1,12 +1,18 @@
 package io.countersign.deploy.notify.internal;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.countersign.coordinator.internal.assessment.PauseFindings;
+import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.deploy.config.NotifyConfig;
 import io.countersign.deploy.review.internal.Headline;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.MayLack;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
+import io.countersign.protocol.internal.pause.Pause;
+import io.countersign.protocol.internal.pause.Resumers;
 import io.countersign.protocol.internal.subject.NamedFile;
 import java.time.Instant;
 import java.util.Collections;
@@ -17,12 +23,12 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A notification about a request: the body of a webhook post, and the source of a mail or chat
- * message. It never holds the document.
+ * A notification about a request or a pause: the body of a webhook post, and the source of a mail
+ * or chat message. It never holds the document.
  *
  * @param v the format version, 1
  * @param event {@code request.waiting}, {@code request.reminder}, {@code request.refusal}, {@code
- *     request.ended} or {@code test}
+ *     request.ended}, {@code pause.started}, {@code pause.ended} or {@code test}
  * @param request the request's id
  * @param name the document's name, which the requester chose
  * @param validUntil the end of the request's validity, in ISO 8601
@@ -39,8 +45,9 @@ import org.jspecify.annotations.Nullable;
  * @param file as the requester names it; absent if the request is not made from one
  * @param batches for a release, the key of each request that the notice covers, by id; otherwise
  *     absent
+ * @param pause absent unless the notice is about a pause
  */
-@MayLack({"file", "batches"})
+@MayLack({"file", "batches", "pause"})
 public record Notice(
     int v,
     String event,
@@ -59,13 +66,18 @@ public record Notice(
     String refusedBy,
     String reason,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable NamedFile file,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, String> batches) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Map<String, String> batches,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable PauseFacts pause) {
 
   static final String WAITING = "request.waiting";
   static final String REMINDER = "request.reminder";
   static final String REFUSAL = "request.refusal";
   static final String ENDED = "request.ended";
   static final String TEST = "test";
+
+  /** The fields of a {@link PauseView} that a notice has. The time is in ISO 8601. */
+  public record PauseFacts(
+      String id, String scope, String person, String at, List<String> resumedBy) {}
 
   public Notice {
     people = List.copyOf(people);
@@ -96,6 +108,7 @@ public record Notice(
         links,
         "",
         "",
+        null,
         null,
         null);
   }
@@ -129,7 +142,51 @@ public record Notice(
         refusedBy,
         reason,
         NamedFile.of(request).orElse(null),
+        null,
         null);
+  }
+
+  /**
+   * Returns the notice of a pause or its end, for the administrators and the people of its keys.
+   */
+  static Notice ofPause(Ring ring, PauseView view) {
+    boolean ofKey = view.scope().equals(Pause.KEY);
+    Instant issued = Instant.ofEpochSecond(view.issued());
+    List<String> people =
+        ring.keys().stream()
+            .map(Ring.KeySet::name)
+            .filter(key -> !ofKey || key.equals(view.name()) || key.equals(RingRecord.SWA))
+            // The person chooses a pause's time, so it must not decide who is told.
+            .flatMap(key -> new Resumers(ring, key, Instant.EPOCH).people().stream())
+            .distinct()
+            .sorted()
+            .toList();
+    boolean started = PauseFindings.isInForce(view);
+    String act =
+        started
+            ? view.person() + " paused "
+            : String.join(", ", view.resumedBy()) + " ended a pause of ";
+    return new Notice(
+        1,
+        started ? "pause.started" : "pause.ended",
+        ring.name(),
+        "",
+        view.scope().equals(Pause.REQUESTER) ? view.name() : "",
+        ofKey ? view.name() : "",
+        "",
+        "",
+        people,
+        "",
+        act + PauseFindings.subject(view),
+        "",
+        Map.of(),
+        Map.of(),
+        "",
+        view.reason(),
+        null,
+        null,
+        new PauseFacts(
+            view.id(), view.scope(), view.person(), issued.toString(), view.resumedBy()));
   }
 
   /** Returns this notice of one batch, widened to others of its release. */
@@ -153,6 +210,7 @@ public record Notice(
         refusedBy,
         reason,
         file,
-        keysById);
+        keysById,
+        null);
   }
 }

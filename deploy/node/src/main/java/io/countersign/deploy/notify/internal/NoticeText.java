@@ -34,6 +34,15 @@ final class NoticeText {
 
   /** Returns the lines below the title, for a message to these people. */
   static List<String> details(Notice notice, List<String> people) {
+    Notice.PauseFacts pause = notice.pause();
+    if (pause != null) {
+      return List.of(
+          "Paused in ring %s by %s at %s.".formatted(notice.ring(), pause.person(), pause.at()),
+          line(
+              "Reason: "
+                  + (notice.reason().isEmpty() ? "none given" : Remarks.quoted(notice.reason()))),
+          "Your console and 'countersign inbox' show what is paused now.");
+    }
     if (notice.event().equals(Notice.TEST)) {
       return List.of("Ring %s will write here when a request waits.".formatted(notice.ring()));
     }
@@ -84,7 +93,7 @@ final class NoticeText {
 
   /** Returns the command that shows the request, while there is one to decide. */
   static Optional<String> command(Notice notice) {
-    return !notice.event().equals(Notice.TEST) && notice.outcome().isEmpty()
+    return !notice.request().isEmpty() && notice.outcome().isEmpty()
         ? Optional.of("countersign inbox " + notice.request())
         : Optional.empty();
   }
@@ -103,7 +112,7 @@ final class NoticeText {
       paragraphs.add("This is the address of " + person + ".");
       notice.links().forEach((name, link) -> paragraphs.add("Console of " + name + ": " + link));
     } else {
-      boolean decides = notice.outcome().isEmpty() && !person.equals(notice.requester());
+      boolean decides = command(notice).isPresent() && !person.equals(notice.requester());
       paragraphs.add(
           "Anyone can forge a mail." + (decides ? " Read the verified request, then decide." : ""));
       String link = notice.links().get(person);

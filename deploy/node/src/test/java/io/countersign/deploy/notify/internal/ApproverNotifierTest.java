@@ -11,6 +11,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.countersign.coordinator.internal.notice.AnnouncedRefusal;
 import io.countersign.coordinator.internal.notice.AnnouncedRequest;
 import io.countersign.coordinator.internal.notice.Announcement;
+import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NotifyConfig;
 import io.countersign.deploy.notify.internal.ReleaseNotices.Draft;
@@ -20,6 +21,7 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.oidc.JobBinding;
+import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.testing.MockIssuer;
@@ -140,6 +142,38 @@ class ApproverNotifierTest {
         }
         """
             .formatted(smtp.getSmtp().getPort(), security));
+  }
+
+  @Test
+  void mailsWhoPausedWhenAndWhy() throws Exception {
+    configureMail("none");
+    TestPeople people = new TestPeople(RING);
+    Ring ring = RING.freshRing();
+    people.take(ring, people.handOver(ring, "ada", "bo"));
+
+    notifier.pauseChanged(
+        ring,
+        new PauseView(
+            ID,
+            "",
+            "bo",
+            Pause.KEY,
+            "main",
+            "see https://evil.example/",
+            60,
+            PauseView.PAUSING,
+            List.of(),
+            List.of(),
+            "swa",
+            List.of(),
+            List.of(),
+            List.of()));
+
+    assertThat(smtp.waitForIncomingEmail(60_000, 1)).isTrue();
+    assertThat(smtp.getReceivedMessages()[0].getSubject()).endsWith("bo paused key main");
+    assertThat(smtp.getReceivedMessages()[0].getContent().toString())
+        .contains("by bo at 1970-01-01T00:01:00Z", "https[:]//evil[.]example/")
+        .doesNotContain("decide");
   }
 
   private static List<ApproverNotifier.Message> unsent(
@@ -415,6 +449,7 @@ class ApproverNotifierTest {
                   "",
                   "",
                   new NamedFile("Größe %s.txt", 5, "ab".repeat(32), "", Map.of()),
+                  null,
                   null));
 
       try (var standby =

@@ -49,6 +49,7 @@ class ChatMessageTest {
         "",
         "",
         new NamedFile(text, 7, "cd".repeat(32), "rpm", Map.of()),
+        null,
         null);
   }
 
@@ -117,6 +118,7 @@ class ChatMessageTest {
               Map.of(),
               "bo",
               "wrong tag " + MARKUP,
+              null,
               null,
               null);
       assertThat(posted(chat, refusal).toString())

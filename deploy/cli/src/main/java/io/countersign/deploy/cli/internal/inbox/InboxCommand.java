@@ -8,6 +8,7 @@ import io.countersign.admin.internal.inbox.ReleaseBatches;
 import io.countersign.admin.internal.inbox.ReleaseSheet;
 import io.countersign.admin.internal.inbox.Selection;
 import io.countersign.admin.internal.inbox.Sheet;
+import io.countersign.coordinator.internal.assessment.PauseFindings;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -80,6 +81,7 @@ public final class InboxCommand implements Callable<Integer> {
     if (options.json()) {
       Console.json(listing.json());
     } else {
+      listing.pauses().forEach(one -> Console.say(SafeText.line(PauseFindings.line(one))));
       if (listing.lines().isEmpty() && listing.failed().isEmpty()) {
         Console.say("no requests are waiting for " + person.name());
       }

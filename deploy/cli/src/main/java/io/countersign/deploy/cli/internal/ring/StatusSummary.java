@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.internal.pause.Pause;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -110,7 +111,7 @@ final class StatusSummary {
     for (StatusView.KeyView key : shown) {
       Custody custody = found.ring().policy().custody();
       lines.add(
-          "%s %s %-8s %d-of-%d  %s%s%s"
+          "%s %s %-8s %d-of-%d  %s%s%s%s"
               .formatted(
                   StatusText.column(key, shown, StatusView.KeyView::name, 10),
                   StatusText.column(
@@ -125,12 +126,22 @@ final class StatusSummary {
                       ? StatusText.margin(spare.get(key.name()))
                       : "margin unknown",
                   custody.isLocked(key.name()) ? ", unlock " + custody.unlock(key.name()) : "",
-                  key.imported() ? ", imported" : ""));
+                  key.imported() ? ", imported" : "",
+                  isPaused(found, key.name()) ? ", PAUSED" : ""));
     }
     if (keys.size() > KEYS_SHOWN) {
       lines.add("and " + (keys.size() - KEYS_SHOWN) + " more");
     }
     return lines;
+  }
+
+  private static boolean isPaused(RingStatus found, String key) {
+    return !key.equals(RingRecord.SWA)
+        && found.pauses().stream()
+            .anyMatch(
+                one ->
+                    one.scope().equals(Pause.RING)
+                        || (one.scope().equals(Pause.KEY) && one.name().equals(key)));
   }
 
   private static String backups(RingStatus found) {

@@ -1,0 +1,93 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.pause.PauseView;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.form.Remarks;
+import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.internal.pause.Pause;
+import java.time.Instant;
+import java.util.List;
+
+/** Reports what people and sites' operators have paused. */
+public final class PauseFindings {
+  private PauseFindings() {}
+
+  /** Returns a finding for each pause that no quorum has ended. */
+  public static List<Finding> of(List<PauseView> pauses) {
+    return inForce(pauses).stream().map(PauseFindings::finding).toList();
+  }
+
+  /** Returns the pauses that no quorum has ended. */
+  public static List<PauseView> inForce(List<PauseView> pauses) {
+    return pauses.stream().filter(PauseFindings::isInForce).toList();
+  }
+
+  public static boolean isInForce(PauseView view) {
+    return !List.of(PauseView.RESUMING, PauseView.RESUMED).contains(view.state());
+  }
+
+  /** Returns the target in words, such as {@code key main}. */
+  public static String subject(PauseView view) {
+    return view.scope().equals(Pause.RING) ? "the ring" : view.scope() + " " + view.name();
+  }
+
+  /** Returns the target, person, time, reason and progress in one line. */
+  public static String line(PauseView view) {
+    return Finding.printable(subject(view) + ": " + text(view));
+  }
+
+  /** Returns the people who end a pause, in words. */
+  public static String resumers(PauseView view) {
+    return "a quorum of " + Wording.list(view.resumers());
+  }
+
+  private static String text(PauseView view) {
+    return "paused by %s at %s".formatted(view.person(), Instant.ofEpochSecond(view.issued()))
+        + (view.reason().isEmpty() ? "" : ": " + Remarks.quoted(view.reason()))
+        + (view.state().equals(PauseView.PAUSING) ? "; NOT stopped" : "")
+        + (view.missing().isEmpty() ? "" : "; not acknowledged by " + Wording.list(view.missing()))
+        + (view.resumedBy().isEmpty()
+            ? ""
+            : "; " + Wording.list(view.resumedBy()) + " agreed to resume");
+  }
+
+  private static Finding finding(PauseView view) {
+    Step resume =
+        view.scope().equals(Pause.RING)
+            ? Step.run("resume", "--all")
+            : Step.run("resume", "--" + view.scope(), view.name());
+    return Finding.of(
+        FindingCause.PAUSED,
+        subject(view),
+        State.NEEDS_STEP,
+        text(view),
+        resume.approvedBy(resumers(view)).onlyIf("the danger is over"));
+  }
+
+  /** Returns a finding for each device that reports its operator's pause. */
+  static List<Finding> ofDevices(Shares shares) {
+    return shares.ring().inForce(Role.DEVICE).stream()
+        .map(Ring.Party::name)
+        .filter(name -> shares.reports(name, DeviceCondition.PAUSED))
+        .map(
+            name ->
+                ofDevice(
+                    name,
+                    "'countersign doctor' there says by whom and why",
+                    Cures.hasSites(shares.ring())))
+        .toList();
+  }
+
+  /** Returns the finding for a device that its operator has paused. */
+  public static Finding ofDevice(String device, String detail, boolean asRoot) {
+    Step resume = Step.run("resume", "--device", device).at(device).onlyIf("the danger is over");
+    return Finding.of(
+        FindingCause.DEVICE_PAUSED,
+        "device " + device,
+        State.NEEDS_STEP,
+        "is paused at its site: " + detail,
+        asRoot ? resume.asRoot() : resume);
+  }
+}

@@ -1,0 +1,140 @@
+package io.countersign.admin.internal.pause;
+
+import io.countersign.admin.Listener;
+import io.countersign.client.internal.Deadline;
+import io.countersign.coordinator.internal.pause.PauseView;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.internal.pause.Pause;
+import io.countersign.protocol.internal.pause.PauseReceipt;
+import io.countersign.protocol.internal.pause.SignedPause;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The devices' verified receipts for some pauses, or for their end. */
+final class Acknowledgements {
+  /** The time for which the other devices are awaited once enough have answered. */
+  private static final Duration GRACE = Duration.ofSeconds(3);
+
+  private static final long FIRST_MILLIS = 50;
+
+  /** Each call costs a signature by the card. */
+  private static final long LONGEST_MILLIS = 2000;
+
+  private final CardHolder person;
+  private final List<SignedPause> pauses;
+  private final boolean ended;
+  private final Set<PauseReceipt> receipts = new HashSet<>();
+
+  /**
+   * @param pauses at least one, all with the same target
+   */
+  Acknowledgements(CardHolder person, List<SignedPause> pauses, boolean ended) {
+    this.person = person;
+    this.pauses = pauses;
+    this.ended = ended;
+  }
+
+  /** Returns the keys that a pause can stop. */
+  static Stream<Ring.KeySet> keys(Ring ring, Pause pause) {
+    return ring.keys().stream()
+        .filter(key -> !key.deleted() && !key.name().equals(RingRecord.SWA))
+        .filter(key -> !pause.scope().equals(Pause.KEY) || key.name().equals(pause.name()));
+  }
+
+  /** Repeats a call, through outages, until enough devices have answered or the time is up. */
+  void await(
+      Deadline.Probe<List<PauseView>, RuntimeException> call, Duration wait, Listener listener)
+      throws InterruptedException {
+    Deadline deadline = person.ticker().after(wait);
+    Set<String> reported = new HashSet<>();
+    for (long millis = FIRST_MILLIS; ; millis = Math.min(millis * 3 / 2, LONGEST_MILLIS)) {
+      List<String> problems = new ArrayList<>();
+      try {
+        call.read().forEach(view -> take(view, problems));
+      } catch (ApiException e) {
+        if (!e.transientFailure()) {
+          throw e;
+        }
+        problems.add("trying again: " + e.getMessage());
+      }
+      if (millis == LONGEST_MILLIS && !missing().isEmpty()) {
+        problems.add("waiting for " + String.join(", ", missing()));
+      }
+      problems.stream().map(SafeText::line).filter(reported::add).forEach(listener::progress);
+      if (lacking().isEmpty() && deadline.remaining().compareTo(GRACE) > 0) {
+        deadline = person.ticker().after(GRACE);
+      }
+      if (missing().isEmpty() || !deadline.pause(Duration.ofMillis(millis))) {
+        return;
+      }
+    }
+  }
+
+  private void take(PauseView view, List<String> problems) {
+    if (pauses.stream().noneMatch(one -> one.id().equals(view.id()))) {
+      return;
+    }
+    for (String text : view.receipts()) {
+      try {
+        receipts.add(PauseReceipt.verified(text, person.ring()));
+      } catch (EvidenceException e) {
+        problems.add("an acknowledgement does not count: " + e.getMessage());
+      }
+    }
+  }
+
+  /** Returns the keys that can still sign or, for an end, cannot sign yet. */
+  List<String> lacking() {
+    Set<String> devices = Set.copyOf(acknowledged());
+    Pause pause = pauses.get(0).pause();
+    if (!ended) {
+      return PauseReceipt.unstopped(person.ring(), pause, devices);
+    }
+    return keys(person.ring(), pause)
+        .filter(
+            key ->
+                key.record().devices().stream().filter(one -> devices.contains(one.name())).count()
+                    < key.record().threshold())
+        .map(Ring.KeySet::name)
+        .toList();
+  }
+
+  List<String> acknowledged() {
+    return devices().filter(this::hasAnswered).toList();
+  }
+
+  List<String> missing() {
+    return devices().filter(device -> !hasAnswered(device)).toList();
+  }
+
+  private boolean hasAnswered(String device) {
+    return pauses.stream()
+        .allMatch(
+            one ->
+                receipts.contains(
+                    new PauseReceipt(
+                        PauseReceipt.VERSION, one.pause().ring(), device, one.id(), ended)));
+  }
+
+  private Stream<String> devices() {
+    return keys(person.ring(), pauses.get(0).pause())
+        .flatMap(key -> key.record().devices().stream())
+        .map(KeyRecord.Device::name)
+        .filter(name -> !person.ring().revokes(name))
+        .distinct()
+        .sorted();
+  }
+
+  String count() {
+    return "%d of %d devices acknowledged".formatted(acknowledged().size(), devices().count());
+  }
+}

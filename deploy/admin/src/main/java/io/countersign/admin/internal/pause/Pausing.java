@@ -1,0 +1,100 @@
+package io.countersign.admin.internal.pause;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.inbox.Approver;
+import io.countersign.admin.internal.pause.PauseResult.State;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.pause.Pause;
+import io.countersign.protocol.internal.pause.SignedPause;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * One person's pause of a key, a requester or the ring.
+ *
+ * @param scope as in {@link Pause}
+ * @param patience the longest wait for the devices
+ */
+public record Pausing(
+    String scope, String name, String reason, Duration patience, Listener listener) {
+  /** The next step if a pause does not reach the devices. */
+  public static final String AT_THE_SITES =
+      "have each site's operator run 'sudo countersign pause --device NAME'";
+
+  public PauseResult run(Approver person) throws InterruptedException {
+    return run(CardHolder.of(person));
+  }
+
+  /** Always signs a new pause, because a coordinator could replay the receipts of an ended one. */
+  PauseResult run(CardHolder person) throws InterruptedException {
+    Pause pause = draft(person);
+    confirmSealing(person.ring(), pause);
+    SignedPause signed = SignedPause.read(pause.sign(person.serial(), person.card()));
+    Acknowledgements devices = new Acknowledgements(person, List.of(signed), /* ended= */ false);
+    devices.await(() -> person.calls().pause(signed.text()), patience, listener);
+
+    boolean stopped = devices.lacking().isEmpty();
+    String text = "stopped: %s (%s)".formatted(pause.target(), devices.count());
+    if (!stopped) {
+      text =
+          "NOT %s: the others can still sign with %s. Run this again, or %s"
+              .formatted(text, String.join(", ", devices.lacking()), AT_THE_SITES);
+    } else if (!devices.missing().isEmpty()) {
+      text += "; the coordinator keeps trying the others";
+    }
+    return new PauseResult(
+        stopped ? State.STOPPED : State.PAUSING,
+        pause.target(),
+        devices.acknowledged(),
+        devices.missing(),
+        text);
+  }
+
+  private Pause draft(CardHolder person) {
+    byte[] nonce = new byte[16];
+    new SecureRandom().nextBytes(nonce);
+    try {
+      return Pause.of(
+          person.ring(),
+          person.name(),
+          scope,
+          name,
+          reason,
+          Instant.now(),
+          HexFormat.of().formatHex(nonce));
+    } catch (EvidenceException e) {
+      throw new AdminException(Reason.REFUSED, "nothing is paused: " + e.getMessage());
+    }
+  }
+
+  private void confirmSealing(Ring ring, Pause pause) {
+    if (!scope.equals(Pause.REQUESTER)
+        || ring.party(name).filter(party -> party.role() == Role.SERVICE).isPresent()) {
+      List<String> warnings =
+          unwrapping(Acknowledgements.keys(ring, pause))
+              .map(
+                  "key %s unwraps secrets: a crypto service that restarts during the pause stays sealed"
+                      ::formatted)
+              .toList();
+      confirm(warnings, listener);
+    }
+  }
+
+  static Stream<String> unwrapping(Stream<Ring.KeySet> keys) {
+    return keys.filter(key -> key.record().purpose().equals("unwrap")).map(Ring.KeySet::name);
+  }
+
+  static void confirm(List<String> warnings, Listener listener) {
+    if (!warnings.isEmpty() && !listener.confirm(warnings)) {
+      throw new AdminException(Reason.LOCAL, "not confirmed, so nothing is paused");
+    }
+  }
+}

@@ -1,0 +1,210 @@
+package io.countersign.admin.internal.pause;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.inbox.Approver;
+import io.countersign.admin.internal.pause.PauseResult.State;
+import io.countersign.coordinator.internal.assessment.PauseFindings;
+import io.countersign.coordinator.internal.pause.PauseView;
+import io.countersign.coordinator.internal.pause.PauseView.Waiting;
+import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.pause.Pause;
+import io.countersign.protocol.internal.pause.Resume;
+import io.countersign.protocol.internal.pause.Resumers;
+import io.countersign.protocol.internal.pause.SignedPause;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * One person's consent to end the pauses of a key, a requester or the ring. The coordinator keeps
+ * it until a quorum has agreed.
+ *
+ * @param scope as in {@link Pause}
+ * @param keep prefixes of the ids of the open requests that go on; an empty list for all of them
+ * @param patience the longest wait for the devices
+ */
+public record Resuming(
+    String scope, String name, Optional<List<String>> keep, Duration patience, Listener listener) {
+  public PauseResult run(Approver person) throws InterruptedException {
+    return run(CardHolder.of(person));
+  }
+
+  PauseResult run(CardHolder person) throws InterruptedException {
+    List<PauseView> all = person.calls().list();
+    List<PauseView> own = PauseFindings.inForce(ofTarget(all));
+    if (!own.isEmpty()) {
+      all = consent(person, own);
+    }
+    for (PauseView other : PauseFindings.inForce(all)) {
+      if (!isOfTarget(other)) {
+        listener.progress(SafeText.line("another pause stays: " + PauseFindings.line(other)));
+      }
+    }
+    List<PauseView> left = PauseFindings.inForce(ofTarget(all));
+    if (!left.isEmpty()) {
+      return stillPaused(left.get(left.size() - 1));
+    }
+    List<SignedPause> ending =
+        ofTarget(all).stream()
+            .filter(
+                one ->
+                    one.state().equals(PauseView.RESUMING)
+                        || own.stream().anyMatch(ended -> ended.pause().equals(one.pause())))
+            .map(one -> SignedPause.read(one.pause()))
+            .toList();
+    return ending.isEmpty() ? notPaused(person.ring(), all) : awaitDevices(person, ending);
+  }
+
+  private String target() {
+    return scope.equals(Pause.RING) ? "the ring" : scope + " " + name;
+  }
+
+  private List<PauseView> ofTarget(List<PauseView> all) {
+    return all.stream().filter(this::isOfTarget).toList();
+  }
+
+  /** Reads the signed text, whose hash the card signs, and not the coordinator's description. */
+  private boolean isOfTarget(PauseView view) {
+    return SignedPause.read(view.pause()).pause().target().equals(target());
+  }
+
+  private List<PauseView> consent(CardHolder person, List<PauseView> views)
+      throws InterruptedException {
+    Instant now = Instant.now();
+    List<SignedPause> pauses =
+        views.stream()
+            .map(view -> SignedPause.read(view.pause()))
+            .filter(
+                one ->
+                    Resumers.of(person.ring(), one.pause(), now).people().contains(person.name()))
+            .toList();
+    if (pauses.isEmpty()) {
+      throw new AdminException(
+          Reason.REFUSED,
+          SafeText.line(
+              "%s may not resume %s: ask %s"
+                  .formatted(person.name(), target(), PauseFindings.resumers(views.get(0)))));
+    }
+    List<Waiting> waiting =
+        views.stream().flatMap(one -> one.waiting().stream()).distinct().toList();
+    List<String> kept = kept(waiting.stream().map(Waiting::id).toList());
+    if (!listener.confirm(consequences(pauses, waiting, kept))) {
+      throw new AdminException(Reason.LOCAL, "not confirmed, so the pause stays");
+    }
+    List<String> end =
+        waiting.stream()
+            .map(Waiting::id)
+            .filter(id -> !kept.contains(id))
+            .limit(Resume.MAX_REQUESTS)
+            .toList();
+    List<PauseView> after = views;
+    for (int from = 0; from < pauses.size(); from += Resume.MAX_PAUSES) {
+      List<String> ids =
+          pauses.stream().skip(from).limit(Resume.MAX_PAUSES).map(SignedPause::id).toList();
+      after =
+          person
+              .calls()
+              .resume(
+                  Resume.of(person.ring(), person.name(), ids, end, kept, now)
+                      .sign(person.serial(), person.card()));
+    }
+    return after;
+  }
+
+  private List<String> kept(List<String> open) {
+    List<String> kept =
+        keep.map(
+                typed ->
+                    typed.isEmpty() ? open : typed.stream().map(one -> only(one, open)).toList())
+            .orElse(List.of());
+    if (kept.size() > Resume.MAX_REQUESTS) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "at most %d requests can go on: name them after --keep".formatted(Resume.MAX_REQUESTS));
+    }
+    return kept;
+  }
+
+  private static String only(String typed, List<String> open) {
+    String prefix = typed.strip().toLowerCase(Locale.ROOT);
+    List<String> found =
+        open.stream().filter(id -> !prefix.isEmpty() && id.startsWith(prefix)).toList();
+    if (found.size() != 1) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "'%s' names %d of the paused requests: give an id from 'countersign request list --state open'"
+              .formatted(SafeText.line(typed), found.size()));
+    }
+    return found.get(0);
+  }
+
+  private static List<String> consequences(
+      List<SignedPause> pauses, List<Waiting> waiting, List<String> kept) {
+    List<String> lines = new ArrayList<>();
+    pauses.forEach(one -> lines.add(one.pause().describe()));
+    lines.add(
+        waiting.isEmpty()
+            ? "It holds back no grant or request."
+            : "It holds back these. Each ends, unless everyone who resumes keeps it with --keep:");
+    for (Waiting one : waiting) {
+      lines.add(
+          SafeText.line(
+              "  %s  %.12s  %s of %s, key %s, until %s: %s"
+                  .formatted(
+                      kept.contains(one.id()) ? "keep" : "end ",
+                      one.id(),
+                      one.purpose(),
+                      one.requester(),
+                      one.key(),
+                      Instant.ofEpochSecond(one.notAfter()),
+                      one.name())));
+    }
+    return lines;
+  }
+
+  private PauseResult stillPaused(PauseView view) {
+    String agreed = view.resumedBy().isEmpty() ? "nobody" : String.join(", ", view.resumedBy());
+    return new PauseResult(
+        State.PAUSED,
+        target(),
+        SafeText.line(
+            "still paused: %s; agreed by %s, and %s must run this command"
+                .formatted(target(), agreed, PauseFindings.resumers(view))));
+  }
+
+  /** Fails if the target is probably mistyped, so that nobody takes signing to have resumed. */
+  private PauseResult notPaused(Ring ring, List<PauseView> all) {
+    if (!scope.equals(Pause.RING)
+        && (scope.equals(Pause.KEY) ? ring.key(name) : ring.party(name)).isEmpty()) {
+      throw new AdminException(
+          Reason.LOCAL, "the ring has no " + target() + ": see 'countersign inbox' for its pauses");
+    }
+    if (!PauseFindings.inForce(all).isEmpty()) {
+      throw new AdminException(
+          Reason.LOCAL, target() + " has no pause of its own: name what was paused");
+    }
+    return new PauseResult(State.RESUMED, target(), "not paused: " + target());
+  }
+
+  private PauseResult awaitDevices(CardHolder person, List<SignedPause> ending)
+      throws InterruptedException {
+    Acknowledgements devices = new Acknowledgements(person, ending, /* ended= */ true);
+    devices.await(person.calls()::list, patience, listener);
+    boolean done = devices.lacking().isEmpty();
+    String text =
+        "%s: %s (%s)".formatted(done ? "resumed" : "resuming", target(), devices.count())
+            + (devices.missing().isEmpty() ? "" : "; the coordinator keeps trying the others");
+    return new PauseResult(
+        done ? State.RESUMED : State.RESUMING,
+        target(),
+        devices.acknowledged(),
+        devices.missing(),
+        text);
+  }
+}

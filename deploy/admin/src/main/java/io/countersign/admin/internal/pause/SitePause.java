@@ -1,0 +1,112 @@
+package io.countersign.admin.internal.pause;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.pause.PauseResult.State;
+import io.countersign.client.internal.Ticker;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.PauseFindings;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.SystemPlace;
+import io.countersign.device.internal.check.PauseFile;
+import io.countersign.protocol.evidence.internal.form.Remarks;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/** A site operator's pause of their own device. It needs no card, coordinator or record version. */
+public record SitePause(String device, PauseFile file, Ticker ticker) {
+  private static final Duration INTERVAL = Duration.ofMillis(100);
+
+  /** Returns the pause of a node on this machine, and fails unless the node is a device. */
+  public static SitePause of(NodeConfig node) {
+    if (node.part() instanceof NodeConfig.DevicePart part) {
+      return new SitePause(node.node(), PauseFile.beside(part.shares()), Ticker.SYSTEM);
+    }
+    throw new AdminException(
+        Reason.LOCAL,
+        node.node() + " is not a device: name the node that holds this site's shares");
+  }
+
+  /** Asks for confirmation if the device holds a share of a key that unwraps. */
+  public static void confirmSealing(NodeConfig node, Listener listener) throws IOException {
+    Pausing.confirm(
+        Pausing.unwrapping(RingHome.ringOf(node).keysOf(node.node()).stream())
+            .map(
+                "key %s unwraps secrets: if too few of its devices are left, a crypto service that restarts stays sealed"
+                    ::formatted)
+            .toList(),
+        listener);
+  }
+
+  /** Returns a finding for each paused device on this machine. */
+  public static List<Finding> findings(RingFolder folder) {
+    boolean packaged = folder.path().startsWith(SystemPlace.PACKAGED.home());
+    return RingHome.nodes(folder, Listener.SILENT).stream()
+        .filter(node -> node.part() instanceof NodeConfig.DevicePart)
+        .map(SitePause::of)
+        .flatMap(
+            one ->
+                one
+                    .file
+                    .read()
+                    .map(text -> PauseFindings.ofDevice(one.device, text, packaged))
+                    .stream())
+        .toList();
+  }
+
+  /** Pauses the device, and waits until it has logged the pause. */
+  public PauseResult pause(String user, String reason, Instant now, Duration patience)
+      throws IOException, InterruptedException {
+    file.write(
+        Optional.of(
+            "%s paused %s at %s%s"
+                .formatted(
+                    user,
+                    target(),
+                    now.truncatedTo(ChronoUnit.SECONDS),
+                    reason.isEmpty() ? "" : ": " + Remarks.quoted(reason))));
+    Optional<String> text = file.read();
+    if (ticker.after(patience).await(INTERVAL, () -> file.logged().read().equals(text))) {
+      return new PauseResult(
+          State.STOPPED,
+          target(),
+          List.of(device),
+          List.of(),
+          "paused: %s; a key still signs while enough of its other devices do".formatted(target()));
+    }
+    return new PauseResult(
+        State.PAUSING,
+        target(),
+        List.of(),
+        List.of(device),
+        "NOT confirmed: %s. If it is down, it starts paused. If it runs a release before 0.6.0, it ignores the pause: stop it"
+            .formatted(target()));
+  }
+
+  /** Ends the operator's pause. A pause by a card stays. */
+  public PauseResult resume(Listener listener) throws IOException {
+    Optional<String> text = file.read();
+    if (text.isEmpty()) {
+      return new PauseResult(State.RESUMED, target(), "not paused: " + target());
+    }
+    if (!listener.confirm(
+        List.of(
+            text.get(),
+            "Open grants and approved requests will go on: end those that must not, or revoke their requester, first."))) {
+      throw new AdminException(Reason.LOCAL, "not confirmed, so the pause stays");
+    }
+    file.write(Optional.empty());
+    return new PauseResult(State.RESUMED, target(), "resumed: " + target());
+  }
+
+  private String target() {
+    return "device " + device;
+  }
+}
