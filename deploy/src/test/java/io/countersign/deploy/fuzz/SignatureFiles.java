@@ -151,7 +151,14 @@ final class SignatureFiles {
   private static Part verifying(String format, Optional<Path> document, byte[] good) {
     return Part.file(
             Form.OCTETS,
-            file -> FormatVerifier.named(format, file).verify(document, SampleKey.PUBLIC, Map.of()),
+            file -> {
+              FormatVerifier verifier = FormatVerifier.named(format, file);
+              try {
+                verifier.verify(document, SampleKey.PUBLIC, Map.of());
+              } finally {
+                verifier.format().signatures(document, file);
+              }
+            },
             good)
         .refusing(FormatException.class);
   }

@@ -8,6 +8,7 @@ import io.countersign.client.internal.cms.SignedDataWriter;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.format.WithEvidence;
@@ -207,6 +208,12 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
   @Override
   public boolean recognises(byte[] head) {
     return PeImage.recognises(head) || CompoundFile.recognises(head);
+  }
+
+  @Override
+  public List<FoundSignature> signatures(Optional<Path> document, Path signature)
+      throws IOException {
+    return FoundSignature.ofEnclosed(signedBytes(signature));
   }
 
   @Override

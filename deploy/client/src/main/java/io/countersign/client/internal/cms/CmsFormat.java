@@ -7,6 +7,7 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.FromDigest;
 import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.client.internal.format.Terms;
@@ -195,6 +196,17 @@ public final class CmsFormat implements FromDigest, WithEvidence, RebuiltInput {
   @Override
   public boolean recognises(byte[] head) {
     return SignedDataReader.recognises(head);
+  }
+
+  @Override
+  public boolean isDetached() {
+    return true;
+  }
+
+  @Override
+  public List<FoundSignature> signatures(Optional<Path> document, Path signature)
+      throws IOException {
+    return FoundSignature.ofEnclosed(signedBytes(signature));
   }
 
   @Override

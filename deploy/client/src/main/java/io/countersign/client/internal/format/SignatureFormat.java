@@ -103,6 +103,19 @@ public interface SignatureFormat {
       throws IOException;
 
   /**
+   * Returns every signature in a file that {@link #admits} accepts, so that its request can be
+   * found.
+   *
+   * @param document may be absent even if the format {@link #isDetached}
+   */
+  List<FoundSignature> signatures(Optional<Path> document, Path signature) throws IOException;
+
+  /** Returns true if {@link #verify} needs the document. */
+  default boolean isDetached() {
+    return false;
+  }
+
+  /**
    * Tells an approver what signing these bytes would produce, if they are a signing input of this
    * format. The first line is a title without text from the bytes. Lines directly after it that
    * begin with {@code warning: } are warnings, and the rest is untrusted text. It never throws.

@@ -9,6 +9,7 @@ import io.countersign.client.internal.cms.SignedDataWriter;
 import io.countersign.client.internal.cms.TrialSigner;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.format.WithEvidence;
@@ -233,6 +234,12 @@ public final class JarFormat implements SignatureFormat, WithEvidence {
   @Override
   public boolean recognises(byte[] head) {
     return Archive.isZip(head);
+  }
+
+  @Override
+  public List<FoundSignature> signatures(Optional<Path> document, Path signature)
+      throws IOException {
+    return FoundSignature.ofEnclosed(signedBytes(signature));
   }
 
   @Override

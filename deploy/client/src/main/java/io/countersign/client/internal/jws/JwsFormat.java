@@ -20,6 +20,7 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FormatText;
+import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.format.WithEvidence;
@@ -236,6 +237,12 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
   @Override
   public boolean recognises(byte[] head) {
     return START.matcher(FormatText.of(head).stripLeading()).lookingAt();
+  }
+
+  @Override
+  public List<FoundSignature> signatures(Optional<Path> document, Path signature)
+      throws IOException {
+    return FoundSignature.ofEnclosed(signedBytes(signature));
   }
 
   @Override

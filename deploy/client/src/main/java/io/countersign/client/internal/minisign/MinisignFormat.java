@@ -8,6 +8,7 @@ import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FormatText;
+import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
@@ -190,6 +191,26 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
   @Override
   public boolean recognises(byte[] head) {
     return DetachedSignatures.text(head).stripLeading().startsWith(UNTRUSTED);
+  }
+
+  @Override
+  public boolean isDetached() {
+    return true;
+  }
+
+  @Override
+  public List<FoundSignature> signatures(Optional<Path> document, Path signature)
+      throws IOException {
+    List<String> lines = lines(signature);
+    byte[] value = value(lines);
+    byte[] comment = lines.get(2).substring(TRUSTED.length()).getBytes(StandardCharsets.UTF_8);
+    return List.of(
+        new FoundSignature(
+            Octets.of(value),
+            document.isPresent() ? message(document.get()).content() : Optional.empty()),
+        new FoundSignature(
+            Octets.of(decoded(lines.get(3), VALUE_BYTES)),
+            Optional.of(Octets.of(Arrays.concatenate(value, comment)))));
   }
 
   @Override

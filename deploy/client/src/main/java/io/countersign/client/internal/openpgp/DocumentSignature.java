@@ -7,6 +7,7 @@ import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FormatText;
+import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
@@ -31,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.bouncycastle.bcpg.PublicKeyAlgorithmTags;
 import org.bouncycastle.openpgp.PGPException;
 import org.bouncycastle.openpgp.PGPSignature;
 
@@ -62,6 +64,37 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
   /** Checks the file's form, and leaves its signatures to the verifier. */
   abstract String verify(Optional<Path> document, Path signature, Signatures.Verifier verifier)
       throws IOException;
+
+  @Override
+  public List<FoundSignature> signatures(Optional<Path> document, Path signature)
+      throws IOException {
+    boolean alone = isDetached() && document.isEmpty();
+    List<FoundSignature> all = new ArrayList<>();
+    for (PGPSignature one :
+        isDetached()
+            ? Signatures.require(DetachedSignatures.read(signature))
+            : read(document, signature, OutputStream.nullOutputStream())) {
+      all.add(
+          new FoundSignature(
+              value(one), alone ? Optional.empty() : ed25519Message(one, document, signature)));
+    }
+    return all;
+  }
+
+  /** Returns the hash that an Ed25519 key signs, with the subpackets of any signer. */
+  private Optional<Octets> ed25519Message(PGPSignature one, Optional<Path> document, Path signature)
+      throws IOException {
+    Optional<SignatureAlgorithm> hash = Trailer.algorithm(one.getHashAlgorithm());
+    if (hash.isEmpty()
+        || one.getKeyAlgorithm() != PublicKeyAlgorithmTags.EDDSA_LEGACY
+        || one.getSignatureType() != type) {
+      return Optional.empty();
+    }
+    MessageDigest digest = DocumentDigests.digest(hash.get().hashAlgorithm());
+    List<PGPSignature> unused =
+        read(document, signature, new DigestOutputStream(OutputStream.nullOutputStream(), digest));
+    return Optional.of(Octets.of(digest.digest(one.getSignatureTrailer())));
+  }
 
   @Override
   public String verify(

@@ -47,6 +47,11 @@ public final class OpenPgpFormat extends DocumentSignature implements FromDigest
   }
 
   @Override
+  public boolean isDetached() {
+    return true;
+  }
+
+  @Override
   InputStream data(Path document) throws IOException {
     return Files.newInputStream(document);
   }

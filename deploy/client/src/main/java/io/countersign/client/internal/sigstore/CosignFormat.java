@@ -7,6 +7,7 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FormatText;
+import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -82,6 +83,19 @@ public final class CosignFormat extends JsonFormat {
   }
 
   @Override
+  public boolean isDetached() {
+    return true;
+  }
+
+  @Override
+  public List<FoundSignature> signatures(Optional<Path> document, Path signature)
+      throws IOException {
+    return document.isPresent()
+        ? FoundSignature.ofRebuilt(signed(document, signature))
+        : List.of(new FoundSignature(value(signature), Optional.empty()));
+  }
+
+  @Override
   public String verify(
       Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
       throws IOException {
@@ -93,9 +107,7 @@ public final class CosignFormat extends JsonFormat {
   @Override
   public List<RebuiltInput.Signed> signed(Optional<Path> document, Path signature)
       throws IOException {
-    return signedBy(
-        read(DetachedSignatures.require(document)),
-        List.of(Octets.of(decode(FormatText.of(DetachedSignatures.read(signature))))));
+    return signedBy(read(DetachedSignatures.require(document)), List.of(value(signature)));
   }
 
   @Override
@@ -111,5 +123,9 @@ public final class CosignFormat extends JsonFormat {
     } catch (FormatException other) {
       return Optional.empty();
     }
+  }
+
+  private static Octets value(Path signature) throws IOException {
+    return Octets.of(decode(FormatText.of(DetachedSignatures.read(signature))));
   }
 }

@@ -10,6 +10,7 @@ import io.countersign.client.FormatException;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -134,6 +135,12 @@ public final class DsseFormat extends JsonFormat {
   @Override
   public boolean recognises(byte[] head) {
     return ENVELOPE.matcher(DetachedSignatures.text(head)).lookingAt();
+  }
+
+  @Override
+  public List<FoundSignature> signatures(Optional<Path> document, Path signature)
+      throws IOException {
+    return FoundSignature.ofRebuilt(signed(Optional.empty(), signature));
   }
 
   @Override

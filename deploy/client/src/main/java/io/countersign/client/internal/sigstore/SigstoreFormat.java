@@ -13,6 +13,7 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.FromDigest;
 import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.client.internal.format.Terms;
@@ -128,6 +129,19 @@ public final class SigstoreFormat implements FromDigest, RebuiltInput {
   public boolean recognises(byte[] head) {
     String text = DetachedSignatures.text(head);
     return text.stripLeading().startsWith("{") && text.contains("vnd.dev.sigstore.bundle");
+  }
+
+  @Override
+  public boolean isDetached() {
+    return true;
+  }
+
+  @Override
+  public List<FoundSignature> signatures(Optional<Path> document, Path signature)
+      throws IOException {
+    return List.of(
+        new FoundSignature(
+            bytes(read(signature).at("/messageSignature/signature")), Optional.empty()));
   }
 
   @Override

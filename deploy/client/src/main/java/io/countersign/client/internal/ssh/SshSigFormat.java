@@ -13,6 +13,7 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.FromDigest;
 import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.client.internal.format.Terms;
@@ -191,6 +192,23 @@ public final class SshSigFormat implements FromDigest, RebuiltInput {
   @Override
   public boolean recognises(byte[] head) {
     return DetachedSignatures.text(head).stripLeading().startsWith(BEGIN);
+  }
+
+  @Override
+  public boolean isDetached() {
+    return true;
+  }
+
+  @Override
+  public List<FoundSignature> signatures(Optional<Path> document, Path signature)
+      throws IOException {
+    Envelope found = Envelope.parse(DetachedSignatures.text(DetachedSignatures.read(signature)));
+    boolean needsMessage = document.isPresent() && found.algorithm().equals(SshEncoding.ED25519);
+    return List.of(
+        new FoundSignature(
+            found.value(),
+            needsMessage ? input(found, document.orElseThrow()).content() : Optional.empty(),
+            Map.of(NAMESPACE, found.namespace())));
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.cms.SignerVerifiers;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.protocol.internal.text.Printable;
@@ -104,6 +105,32 @@ public final class TimeStampFormat implements SignatureFormat {
   }
 
   @Override
+  public boolean isDetached() {
+    return true;
+  }
+
+  @Override
+  public List<FoundSignature> signatures(Optional<Path> document, Path signature)
+      throws IOException {
+    try (InputStream in = Files.newInputStream(signature)) {
+      return List.of(signatureOf(in.readNBytes(MAX_BYTES)));
+    }
+  }
+
+  private static FoundSignature signatureOf(byte[] bytes) {
+    try {
+      SignerInformation signer = token(bytes).toCMSSignedData().getSignerInfos().iterator().next();
+      return new FoundSignature(
+          Octets.of(signer.getSignature()),
+          Optional.of(Octets.of(signer.getEncodedSignedAttributes())));
+    } catch (FormatException e) {
+      throw e;
+    } catch (IOException | TSPException | RuntimeException e) {
+      throw bad("it is malformed: " + Printable.cause(e));
+    }
+  }
+
+  @Override
   public String verify(
       Optional<Path> document, Path signature, PublicKey key, Map<String, String> parameters)
       throws IOException {
@@ -130,12 +157,7 @@ public final class TimeStampFormat implements SignatureFormat {
 
   private static TimeStampToken signedBy(byte[] bytes, PublicKey key) {
     try {
-      ASN1Sequence outer = ASN1Sequence.getInstance(ASN1Primitive.fromByteArray(bytes));
-      TimeStampToken token =
-          new TimeStampToken(
-              isReply(outer)
-                  ? tokenOf(TimeStampResp.getInstance(outer))
-                  : ContentInfo.getInstance(outer));
+      TimeStampToken token = token(bytes);
       requireNoOtherKey(token, key);
       SignerInformation signer = token.toCMSSignedData().getSignerInfos().iterator().next();
       if (!TokenEncoder.IMPRINTS.containsKey(signer.getDigestAlgorithmID().getAlgorithm())
@@ -152,6 +174,14 @@ public final class TimeStampFormat implements SignatureFormat {
         | RuntimeException e) {
       throw bad("it is malformed or was changed: " + Printable.cause(e));
     }
+  }
+
+  private static TimeStampToken token(byte[] bytes) throws IOException, TSPException {
+    ASN1Sequence outer = ASN1Sequence.getInstance(ASN1Primitive.fromByteArray(bytes));
+    return new TimeStampToken(
+        isReply(outer)
+            ? tokenOf(TimeStampResp.getInstance(outer))
+            : ContentInfo.getInstance(outer));
   }
 
   private static ContentInfo tokenOf(TimeStampResp reply) {
