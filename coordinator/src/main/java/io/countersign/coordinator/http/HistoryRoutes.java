@@ -25,6 +25,7 @@ import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -48,6 +50,8 @@ import java.util.stream.Stream;
 record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Executor disk) {
   /** The header of a page in CSV that has the value of {@code after} for the next. */
   private static final String NEXT = "Countersign-Next";
+
+  private static final String CREDENTIAL = "with which a JWS may serve as a credential";
 
   static final String GONE =
       " is in an archive that is no longer in the coordinator's journal directory: put it back, or"
@@ -129,12 +133,32 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
 
   /** Evidence yields the signature, so it goes only to a node that has an approver of its key. */
   CompletionStage<HttpResponse> evidence(String id, String node) {
-    return ended(id, node)
-        .thenApplyAsync(ended -> signed(ended, node), disk)
-        .thenCompose(
-            stored -> list(stored, node).thenApplyAsync(list -> evidence(stored, list), disk))
+    return evidenceFile(id, node, entry -> requireForConsole(entry, node))
         .thenApply(
             file -> Routes.ok(new EvidenceText(new String(file.octets(), StandardCharsets.UTF_8))));
+  }
+
+  /** Answers an approver with the evidence file of a request that their history lists. */
+  CompletionStage<HttpResponse> evidenceForCard(String id, String card, HistoryPager.Sight sight) {
+    return evidenceFile(id, card, entry -> requireForCard(entry, sight))
+        .thenApply(
+            file -> HttpResponse.create().withEntity(ContentTypes.APPLICATION_JSON, file.octets()));
+  }
+
+  private CompletionStage<EvidenceFile> evidenceFile(
+      String id, String caller, Consumer<HistoryEntry> requireRights) {
+    return ended(id, caller)
+        .thenApplyAsync(
+            ended -> {
+              requireRights.accept(ended.entry());
+              if (ended.events().isEmpty()) {
+                throw ArchivedReplies.gone(ended.entry());
+              }
+              return replayed(ended.events());
+            },
+            disk)
+        .thenCompose(
+            stored -> list(stored, caller).thenApplyAsync(list -> evidence(stored, list), disk));
   }
 
   static boolean hasApprover(Ring ring, String node, String key) {
@@ -152,22 +176,36 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
         Optional.of(Octets.ofHex(entry.id())));
   }
 
-  private RequestState signed(RequestHistory.Ended ended, String node) {
-    HistoryEntry entry = ended.entry();
+  private static void requireForCard(HistoryEntry entry, HistoryPager.Sight sight) {
+    if (!sight.includes(entry.key(), entry.requester())) {
+      throw notEnded(entry.id());
+    }
+    requireShareable(entry);
+    NamedFile file = entry.file();
+    if (file != null && file.format().equals("jws")) {
+      throw withheld(entry, CREDENTIAL);
+    }
+  }
+
+  private static Problem notEnded(String id) {
+    return Problem.notFound("no request " + id + " has ended");
+  }
+
+  private static void requireShareable(HistoryEntry entry) {
     if (!entry.state().equals(RequestView.SIGNED)) {
       throw Problem.notSigned("the request is " + entry.state(), entry.id());
     }
     if (entry.purpose().equals("jws")) {
-      throw withheld(entry, "with which a JWS may serve as a credential");
+      throw withheld(entry, CREDENTIAL);
     }
+  }
+
+  private void requireForConsole(HistoryEntry entry, String node) {
+    requireShareable(entry);
     if (!hasApprover(setup.ring(), node, entry.key())) {
       throw withheld(
           entry, "so it is only for a console whose node has an approver of key " + entry.key());
     }
-    if (ended.events().isEmpty()) {
-      throw ArchivedReplies.gone(entry);
-    }
-    return replayed(ended.events());
   }
 
   /** Returns the list of a long batch, which its entries' own events lack. */
@@ -209,8 +247,7 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
 
   private CompletionStage<RequestHistory.Ended> ended(String id, String node) {
     return available(history.ended(node, Routes.requireId(id)))
-        .thenApply(
-            ended -> ended.orElseThrow(() -> Problem.notFound("no request " + id + " has ended")));
+        .thenApply(ended -> ended.orElseThrow(() -> notEnded(id)));
   }
 
   static <T> CompletionStage<T> available(CompletionStage<T> answer) {

@@ -131,15 +131,23 @@ final class InboxRoutes {
                                   caller ->
                                       new DeviceLogRoute(setup.ring(), asker)
                                           .read(request, caller.card(), sightOf(caller))));
-                  case "history" ->
-                      pathEnd(
-                          () ->
-                              read(
-                                  request,
-                                  caller -> history.list(request, caller.card(), sightOf(caller))));
+
+                  case "history" -> ofHistory(request);
                   case "delegations" -> delegations.ofCard(request, card);
                   default -> oneRequest(request, card, id);
                 }));
+  }
+
+  private Route ofHistory(HttpRequest request) {
+    return concat(
+        pathEnd(
+            () -> read(request, caller -> history.list(request, caller.card(), sightOf(caller)))),
+        path(
+            segment().slash("evidence"),
+            id ->
+                read(
+                    request,
+                    caller -> history.evidenceForCard(id, caller.card(), sightOf(caller)))));
   }
 
   private Route oneRequest(HttpRequest request, Optional<String> card, String id) {

@@ -251,6 +251,9 @@ class ApiDescriptionTest {
     String excerpt = "/device-log?device=device-1&nonce=" + "0".repeat(32);
     calls.put("requestDeviceLog", () -> api.send("/v1/requests" + excerpt, "", ""));
     calls.put("inboxDeviceLog", () -> api.call(people, "bo", "/v1/inbox" + excerpt, ""));
+    calls.put(
+        "inboxEvidence",
+        () -> api.call(people, "bo", "/v1/inbox/history/" + request.id().hex() + "/evidence", ""));
     calls.put("activity", () -> overview("/activity"));
     calls.put("expiries", () -> overview("/expiries"));
     calls.put("overviewOfAuthority", () -> overview("/keys/main/chain"));

@@ -15,6 +15,8 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.sealed.Answer;
 import io.countersign.protocol.internal.sealed.Call;
 import io.countersign.protocol.internal.sealed.SealedSender;
+import io.countersign.protocol.offline.EvidenceCheck;
+import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
@@ -92,9 +94,23 @@ class ConsoleApiTest {
 
     JsonNode entry = overview("/history?approver=bo&state=signed&text=" + id).at("/requests/0");
     assertThat(entry.get("approvals").findValuesAsText("name")).containsExactly("ada", "bo");
+    String hash =
+        EvidenceCheck.report(
+                EvidenceFile.parse(
+                    call("ada", "/v1/inbox/history/" + id + "/evidence", "").body().toByteArray()),
+                RING.genesis())
+            .findings()
+            .signature()
+            .octets()
+            .sha256()
+            .hex();
+    assertThat(overview("/history?text=" + hash).findValuesAsText("id")).contains(id);
     assertThat(overview("/history/" + id).get("timeline")).isEqualTo(timeline);
     assertThat(overview("/history/" + id + "/evidence").get("evidence").asText())
-        .isEqualTo(api.send("/v1/requests/" + id + "/evidence", "", "").body());
+        .isEqualTo(api.send("/v1/requests/" + id + "/evidence", "", "").body())
+        .isEqualTo(text(call("ada", "/v1/inbox/history/" + id + "/evidence", "")));
+    assertThat(text(call("cy", "/v1/inbox/history/" + id + "/evidence?for=ada", "")))
+        .doesNotContain("countersign-evidence");
   }
 
   @Test

@@ -66,7 +66,10 @@ final class Entries {
         last instanceof RequestEvent.Failed failed ? failed.reason() : "",
         null,
         NamedFile.stated(request).orElse(null),
-        mandate.map(one -> one.request().purpose()).orElse(null));
+        mandate.map(one -> one.request().purpose()).orElse(null),
+        last instanceof RequestEvent.Signed made && RequestKind.of(request) != RequestKind.UNWRAP
+            ? made.signature().sha256().hex()
+            : null);
   }
 
   /** Returns the files of a batch, and none for any other request. */

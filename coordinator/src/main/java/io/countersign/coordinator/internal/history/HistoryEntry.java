@@ -25,8 +25,9 @@ import org.jspecify.annotations.Nullable;
  * @param title what a list calls it. It is not stored, and coordinators before 0.5.0 send none
  * @param file stored only if the request has a subject
  * @param underKind {@code batch} or {@code grant}, if it uses one; not stored before 0.6.0
+ * @param signatureSha256 of a signed request; not stored before 0.6.0
  */
-@MayLack({"title", "file", "underKind"})
+@MayLack({"title", "file", "underKind", "signatureSha256"})
 public record HistoryEntry(
     String id,
     String state,
@@ -47,7 +48,8 @@ public record HistoryEntry(
     String reason,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String title,
     @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable NamedFile file,
-    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String underKind) {
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String underKind,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String signatureSha256) {
 
   /**
    * An approval or refusal.
@@ -117,7 +119,8 @@ public record HistoryEntry(
         reason,
         otherTitle,
         otherFile,
-        otherKind);
+        otherKind,
+        signatureSha256);
   }
 
   /** Returns the time by which it is filtered: its end, or its acceptance while it is open. */
@@ -144,7 +147,12 @@ public record HistoryEntry(
 
   /** Returns the hashes that are found by their start. */
   Stream<String> hashes() {
-    return Stream.of(id, digest, under, file == null ? "" : file.sha256())
+    return Stream.of(
+            id,
+            digest,
+            under,
+            file == null ? "" : file.sha256(),
+            signatureSha256 == null ? "" : signatureSha256)
         .filter(hash -> !hash.isEmpty());
   }
 }

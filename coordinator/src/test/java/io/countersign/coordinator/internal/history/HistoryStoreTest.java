@@ -52,6 +52,7 @@ class HistoryStoreTest {
         "",
         null,
         null,
+        null,
         null);
   }
 

@@ -172,6 +172,11 @@ public final class Inbox {
     return Octets.of(call(PATH + "/" + id + "/content", "", Duration.ZERO));
   }
 
+  /** Returns the evidence file of a signed request in the {@link #history}, unverified. */
+  public byte[] evidence(String id) throws InterruptedException {
+    return call(PATH + "/history/" + id + "/evidence", "", Duration.ZERO);
+  }
+
   /** Returns the newest CRL of a request's key, if there is one. The caller must verify it. */
   public Optional<Octets> newestCrl(String id) throws InterruptedException {
     return find(PATH + "/" + id + "/crl").map(CrlAnswer::read);

@@ -152,6 +152,7 @@ final class WrittenLogs extends Clock implements Closeable {
         "",
         null,
         null,
+        null,
         null);
   }
 

@@ -57,6 +57,7 @@ class RecordTitlesTest {
         "",
         null,
         null,
+        null,
         null);
   }
 
