@@ -2,6 +2,8 @@ package io.countersign.admin.internal.sign;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.io.InputStream;
 import java.math.BigInteger;
@@ -69,7 +71,7 @@ public final class PlainSignature {
   }
 
   /** Returns the algorithm's name if this is a valid signature of the document. */
-  Optional<String> verify(InputStream document) throws IOException {
+  public Optional<String> verify(InputStream document) throws IOException {
     try {
       List<Candidate> candidates = candidates();
       byte[] chunk = new byte[64 * 1024];
@@ -94,6 +96,29 @@ public final class PlainSignature {
       }
     }
     return Optional.empty();
+  }
+
+  /** Returns true if the message has the padding of this PSS algorithm, as the ring applies it. */
+  public boolean isPaddedFor(SignatureAlgorithm pss) {
+    try {
+      return saltLength(pss.hashAlgorithm(), pss.hashAlgorithm()) == pss.saltLength();
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-2", e);
+    }
+  }
+
+  /** Returns false if the signature is valid for no document under this key. */
+  public boolean mayBeValid() {
+    try {
+      return !candidates().isEmpty();
+    } catch (GeneralSecurityException e) {
+      throw new AdminException(Reason.LOCAL, "this key cannot be used: " + e.getMessage());
+    }
+  }
+
+  /** Returns the end of the message, where PKCS#1 v1.5 has the digest. */
+  public Octets lastBytes(int length) {
+    return Octets.of(Arrays.copyOfRange(encoded, encoded.length - length, encoded.length));
   }
 
   private boolean holds(Candidate candidate) {

@@ -46,6 +46,17 @@ public final class ApproverOptions {
     T read(Records records, PolicyTexts texts) throws InterruptedException;
   }
 
+  /** Opens a card's inbox for a command that declares these options itself. */
+  public static Approver approver(RingOptions ring, CardOptions card, Optional<Path> connection)
+      throws InterruptedException {
+    ApproverOptions options = new ApproverOptions();
+    options.ring = ring;
+    options.card = card;
+    options.connection =
+        connection.map(Path::toString).orElse(System.getenv("COUNTERSIGN_CONNECTION"));
+    return options.open();
+  }
+
   public boolean json() {
     return ring.json();
   }

@@ -12,6 +12,7 @@ import io.countersign.deploy.cli.internal.options.PastConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.client.Inbox;
 import io.countersign.protocol.evidence.Json;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +32,14 @@ import picocli.CommandLine.Option;
           + " coordinator's account; the proof is each signature's evidence.",
       "Example: countersign request list --key release --state signed --since 2026-01-01 --csv",
       "Exit codes: 0 listed, even if nothing matches; 1 usage or local error; 2 remote error;"
-          + " 3 your card is not accepted."
+          + " 3 your card is not accepted. With --signature: 0 yes, with evidence; 6 missing from the history, or made outside the ring; 10 the content was changed; 11 no; 12 unknown, or without evidence."
     },
     mixinStandardHelpOptions = true)
 public final class ListCommand implements Callable<Integer> {
   private static final long SCREENFUL = 20;
 
   @Mixin private ApproverOptions options = new ApproverOptions();
+  @Mixin private LookupOptions lookup = new LookupOptions();
 
   @Option(names = "--key", paramLabel = "KEY", description = "Only requests for this key.")
   private String key = "";
@@ -104,8 +106,16 @@ public final class ListCommand implements Callable<Integer> {
   private long listed;
 
   @Override
-  public Integer call() throws InterruptedException {
+  public Integer call() throws IOException, InterruptedException {
     RequestSearch search = search();
+    if (lookup.isGiven()) {
+      require(
+          (key + requester + approver + state + since + until + text + after).isEmpty()
+              && limit.isEmpty()
+              && !csv,
+          "--signature searches everything: leave out the filters, --limit, --after and --csv");
+      return lookup.run(options, principal);
+    }
     String next;
     if (options.isPerson()) {
       try (Approver person = options.open()) {
@@ -125,6 +135,10 @@ public final class ListCommand implements Callable<Integer> {
       Console.print("], \"next\": " + json(next) + "}");
     } else if (listed == 0) {
       Console.say("no request matches");
+      if (text.strip().matches("\\p{XDigit}{64}")) {
+        Console.say(
+            "the history has the SHA-256 of unsigned files: for a signed copy or a signature, use --signature FILE");
+      }
     }
     if (!next.isEmpty() && !Console.writeFailed()) {
       Console.say("there are more: add --limit 0 for all, or continue with --after " + next);

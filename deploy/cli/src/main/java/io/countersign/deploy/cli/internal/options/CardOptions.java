@@ -75,7 +75,7 @@ public final class CardOptions {
   }
 
   /** Returns true if the card is not merely that of the environment. */
-  boolean isTyped() {
+  public boolean isTyped() {
     return isGiven() && !card.equals(System.getenv("COUNTERSIGN_CARD"));
   }
 

@@ -3,23 +3,33 @@ package io.countersign.deploy.cli.internal.sign;
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.SignatureOutput;
+import io.countersign.admin.internal.inbox.Approver;
+import io.countersign.admin.internal.lookup.CardDownload;
+import io.countersign.admin.internal.lookup.SignedRequests;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.admin.internal.sign.SignatureDownload;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
+import io.countersign.deploy.cli.internal.inbox.ApproverOptions;
+import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.session.Outcomes;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.StateFile;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -38,6 +48,7 @@ import picocli.CommandLine.Parameters;
       "Fetch the signature of an earlier request.",
       "This works on any machine that has the requester's credentials, and in a CI job of the run that asked. The signature is"
           + " verified against its evidence before it is written.",
+      "With --card and --connection, an approver of the key fetches any signed request.",
       "Example: countersign request download 9c41e0b2 --document release.jar --wait 10m",
       "Exit codes: 0 written; 1 local error; 2 coordinator unreachable or no such"
           + " request; 3 refused or expired; 4 pending; 5 cannot succeed at present; 6 the"
@@ -47,6 +58,7 @@ import picocli.CommandLine.Parameters;
 public final class DownloadCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private OidcOptions oidc = new OidcOptions();
+  @Mixin private CardOptions card = new CardOptions();
 
   @Parameters(paramLabel = "REQUEST", description = "The request id, or a unique prefix of it.")
   private String request = "";
@@ -96,28 +108,66 @@ public final class DownloadCommand implements Callable<Integer> {
         stateFile.isPresent()
             ? Optional.of(RingState.decodeTrusted(StateFile.bytes(stateFile.get())))
             : Optional.empty();
+    if (isPerson()) {
+      return withCard(source, state);
+    }
     try (SigningSession session = oidc.openFor(request, options)) {
       SignatureDownload download = SignatureDownload.of(session, request);
       RequestView first = download.first();
-      SignatureOutput target = target(source, first);
+      SignatureOutput target = target(source, first.name());
       Reply outcome = download.run(source, target, state, wait);
       return Outcomes.report(
           outcome, PendingRequests.printable(first.name()), "signature", target, options.json());
     }
   }
 
-  private SignatureOutput target(Optional<DocumentSource> source, RequestView view)
+  /** Returns true for a typed card. The environment's card yields to a requester's credentials. */
+  private boolean isPerson() {
+    return card.isTyped()
+        || (card.isGiven()
+            && !oidc.hasToken()
+            && (oidc.isGiven() || !options.folder().hasRequester()));
+  }
+
+  private int withCard(Optional<DocumentSource> source, Optional<Ring> state)
+      throws IOException, InterruptedException {
+    if (!wait.isZero()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "a card fetches only requests that are signed already: leave out --wait");
+    }
+    try (Approver person = ApproverOptions.approver(options, card, oidc.connectionFile())) {
+      CardDownload download =
+          CardDownload.of(SignedRequests.of(person.ring(), person.inbox(), Console::say), request);
+      SignatureOutput target = target(source, download.name());
+      download.write(document, target, state);
+      if (options.json()) {
+        Map<String, Object> result = new LinkedHashMap<>();
+        result.put("exit", ExitCode.DONE.code());
+        result.put("id", download.id());
+        result.put("state", RequestView.SIGNED);
+        result.put("signature", target.signature().toString());
+        target.evidence().ifPresent(file -> result.put("evidence", file.toString()));
+        Console.json(result);
+      } else if (!target.signature().isStandardOutput()) {
+        Console.print(target.signature().toString());
+        target.evidence().ifPresent(file -> Console.say("the evidence is in " + file));
+      }
+      return ExitCode.DONE.code();
+    }
+  }
+
+  private SignatureOutput target(Optional<DocumentSource> source, String requestName)
       throws IOException {
     String name = output;
     if (name.isEmpty()) {
       name =
           source.isPresent()
               ? source.get().defaultOutput()
-              : OutputFile.derived(PendingRequests.printable(view.name()) + ".sig");
+              : OutputFile.derived(PendingRequests.printable(requestName) + ".sig");
     }
     // Never overwrite a local file with the request's name, even though it is not read.
     Path input =
-        source.map(DocumentSource::path).orElse(Path.of(PendingRequests.printable(view.name())));
+        source.map(DocumentSource::path).orElse(Path.of(PendingRequests.printable(requestName)));
     SignatureOutput target =
         SignatureOutput.of(
             name,
@@ -125,7 +175,11 @@ public final class DownloadCommand implements Callable<Integer> {
             force,
             CommandInputs.of(
                 options,
-                Stream.concat(Stream.of(input, stateFile.orElse(input)), oidc.inputs())
+                Stream.of(
+                        Stream.of(input, stateFile.orElse(input)),
+                        oidc.inputs(),
+                        isPerson() ? card.files().stream() : Stream.<Path>empty())
+                    .flatMap(paths -> paths)
                     .toArray(Path[]::new)));
     target.signature().apartFromJson(options.json());
     return target;

@@ -34,6 +34,16 @@ public final class OidcOptions {
     return connection.isPresent() || token.isPresent();
   }
 
+  /** Returns true if a job's token is named, or can be fetched for the named connection. */
+  boolean hasToken() {
+    return token.isPresent()
+        || (connection.isPresent() && System.getenv("ACTIONS_ID_TOKEN_REQUEST_URL") != null);
+  }
+
+  Optional<Path> connectionFile() {
+    return connection;
+  }
+
   public Stream<Path> inputs() {
     return Stream.concat(connection.stream(), token.stream());
   }
