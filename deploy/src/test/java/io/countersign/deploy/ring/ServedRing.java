@@ -37,7 +37,7 @@ final class ServedRing implements AutoCloseable {
   final RingAccess access;
   final int port;
   final AtomicInteger connections = new AtomicInteger();
-  private final ActorTestKit kit;
+  final ActorTestKit kit;
 
   private final class Kept implements RecordTaker.Keeper {
     private final Map<Long, String> texts = new ConcurrentHashMap<>(Map.of(0L, made.text()));
