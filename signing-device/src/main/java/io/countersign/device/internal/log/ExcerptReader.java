@@ -12,7 +12,6 @@ import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.node.LogExcerpt;
 import io.countersign.protocol.internal.node.LogQuestion;
 import io.countersign.protocol.log.LogHead;
-import io.countersign.protocol.log.LogLimits;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.LogStore;
 import io.countersign.protocol.log.Restoration;
@@ -40,6 +39,9 @@ import java.util.Set;
 public final class ExcerptReader {
   /** An excerpt ends at the first seal after this estimated size, to fit into one message. */
   private static final int EXCERPT_BYTES = 384 * 1024;
+
+  /** An excerpt also ends after this much of the log, so that a busy device answers in time. */
+  private static final int READ_BYTES = 4 << 20;
 
   private static final String UNREADABLE =
       "files were moved away or damaged; put archives back into log/archive, and run 'countersign audit verify' there";
@@ -134,7 +136,7 @@ public final class ExcerptReader {
 
   private boolean isFull() {
     return size >= EXCERPT_BYTES
-        || position.offset() - question.after().offset() >= 2 * LogLimits.SEGMENT_OCTETS;
+        || position.offset() - question.after().offset() >= READ_BYTES;
   }
 
   private void sealed(LogQuestion.Position seal) {
