@@ -135,8 +135,7 @@ public final class ExcerptReader {
   }
 
   private boolean isFull() {
-    return size >= EXCERPT_BYTES
-        || position.offset() - question.after().offset() >= READ_BYTES;
+    return size >= EXCERPT_BYTES || position.offset() - question.after().offset() >= READ_BYTES;
   }
 
   private void sealed(LogQuestion.Position seal) {
