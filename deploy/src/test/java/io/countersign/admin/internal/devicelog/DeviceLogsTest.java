@@ -3,6 +3,7 @@ package io.countersign.admin.internal.devicelog;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.lookup.DeviceAccount;
 import io.countersign.coordinator.internal.history.HistoryEntry;
 import io.countersign.coordinator.internal.history.HistoryPage;
 import io.countersign.protocol.evidence.KeyEpochs;
@@ -338,5 +339,27 @@ class DeviceLogsTest {
       }
       assertThat(lines.key()).isEmpty();
     }
+  }
+
+  @Test
+  void onlyAnApproverOfTheKeyGetsACompleteAccountOfADigest() throws Exception {
+    SignedRequest hidden = sign("hidden", "", 1, 2);
+    DeviceLogs card = reader(logs::answer);
+    DeviceLogs requester =
+        new DeviceLogs(
+            card.ring(),
+            card.records(),
+            card.source(),
+            card.history(),
+            card.keys(),
+            TestRing.REQUESTER,
+            card.clock());
+    String other = "ab".repeat(32);
+    assertThat(DeviceAccount.from(card).of(TestRing.MAIN, hidden.request().digest()).requests())
+        .containsOnlyKeys(hidden.id().hex());
+    assertThat(DeviceAccount.from(card).of(TestRing.MAIN, other))
+        .isEqualTo(new DeviceAccount(Map.of(), List.of()));
+    assertThat(DeviceAccount.from(card).of("another", other).gaps()).isNotEmpty();
+    assertThat(DeviceAccount.from(requester).of(TestRing.MAIN, other).gaps()).isNotEmpty();
   }
 }
