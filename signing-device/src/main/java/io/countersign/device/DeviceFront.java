@@ -17,6 +17,7 @@ import io.countersign.protocol.internal.node.BatchListReceiver;
 import io.countersign.protocol.internal.node.ContentReceiver;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NodeEndpoint;
+import io.countersign.protocol.internal.pause.PauseMessage;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.EnvelopeOpener;
@@ -301,7 +302,9 @@ final class DeviceFront {
     }
     DeviceLimits limits = setup.limits();
     boolean stops =
-        message instanceof DeviceProtocol.Veto || message instanceof DeviceProtocol.Revoke;
+        message instanceof DeviceProtocol.Veto
+            || message instanceof DeviceProtocol.Revoke
+            || DeviceProtocol.enclosed(message, PauseMessage.class).isPresent();
     int messages = limits.messagesInWork() + (stops ? KEPT_FOR_STOPS : 0);
     Optional<String> full = places.reasonIfFull(from, bytes, messages, limits.octetsInWork());
     if (full.isPresent()) {

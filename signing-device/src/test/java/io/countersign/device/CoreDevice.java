@@ -39,6 +39,7 @@ final class CoreDevice {
   Instant now = Bench.NOW;
   Duration monotonic = Duration.ofDays(3);
   Optional<Kill> kill = Optional.empty();
+  Optional<String> localPause = Optional.empty();
 
   private final Ring ring;
   private final Supplier<DeviceCore> core;
@@ -118,6 +119,11 @@ final class CoreDevice {
       @Override
       public void keep(Octets automaticRecord) {
         kept = automaticRecord;
+      }
+
+      @Override
+      public Optional<String> localPause() {
+        return localPause;
       }
     };
   }

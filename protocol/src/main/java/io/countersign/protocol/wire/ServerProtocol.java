@@ -28,6 +28,7 @@ public sealed interface ServerProtocol extends WireMessage {
           || message instanceof DeviceProtocol.Heads
           || message instanceof DeviceProtocol.AskLocks
           || message instanceof DeviceProtocol.AskSources
+          || (message instanceof Enclosed carrier && carrier.asksForPauses())
           || message instanceof DeviceProtocol.NextRecord;
     }
 

@@ -66,6 +66,9 @@ public record Subject(Octets request, int attempt) {
     if (message instanceof DeviceProtocol.Revoked m) {
       return new Subject(orEmpty(m.certificate()), 0);
     }
+    if (message instanceof Enclosed m && m.changesPause()) {
+      return new Subject(m.payload().sha256(), 0);
+    }
     return NONE;
   }
 

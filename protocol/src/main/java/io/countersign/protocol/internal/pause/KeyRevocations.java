@@ -8,7 +8,6 @@ import io.countersign.protocol.internal.policy.OwnStatements;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -16,18 +15,19 @@ import java.util.stream.Stream;
 
 /**
  * Recognizes a key's own OpenPGP revocation (RFC 9580, section 5.2.4). Every byte is accounted for,
- * so that none has room for a file: a requester chooses only dates and short lines of text.
+ * so that none has room for a file: a requester chooses only dates, codes and issuer ids.
  */
 final class KeyRevocations {
   private static final int MAX_BYTES = 4096;
   private static final int OF_KEY = 0x20;
   private static final int OF_SUBKEY = 0x28;
-  private static final int OF_USER_ID = 0x30;
-  private static final int REASON = 29;
   private static final int END_BYTES = 6;
 
-  /** The lengths of the subpackets for the time, the issuer's id and its fingerprint, by type. */
-  private static final Map<Integer, Integer> FIXED = Map.of(2, 4, 16, 8, 33, 21);
+  /**
+   * The lengths of the subpackets for the time, the issuer's id, the reason and the fingerprint, by
+   * type.
+   */
+  private static final Map<Integer, Integer> FIXED = Map.of(2, 4, 16, 8, 29, 1, 33, 21);
 
   private KeyRevocations() {}
 
@@ -56,7 +56,6 @@ final class KeyRevocations {
         && switch (type) {
           case OF_KEY -> true;
           case OF_SUBKEY -> readsKey(rest, ring.keys().stream());
-          case OF_USER_ID -> rest.get() == (byte) 0xb4 && isText(take(rest, rest.getInt()));
           default -> false;
         }
         && isTrailer(rest);
@@ -78,26 +77,14 @@ final class KeyRevocations {
     ByteBuffer subpackets = take(rest, rest.getChar());
     Set<Integer> seen = new HashSet<>();
     while (subpackets.hasRemaining()) {
-      int first = subpackets.get() & 0xff;
-      ByteBuffer one =
-          take(
-              subpackets,
-              first < 192 ? first : (first - 192) * 256 + (subpackets.get() & 0xff) + 192);
+      ByteBuffer one = take(subpackets, subpackets.get());
       int type = one.get() & 0x7f;
-      boolean fits =
-          type == REASON
-              ? isText(one.position(2))
-              : one.remaining() == FIXED.getOrDefault(type, -1);
-      if (!fits || !seen.add(type)) {
+
+      if (one.remaining() != FIXED.getOrDefault(type, -1) || !seen.add(type)) {
         return false;
       }
     }
     return rest.remaining() == END_BYTES;
-  }
-
-  private static boolean isText(ByteBuffer bytes) {
-    return !bytes.hasRemaining()
-        || FirstCertification.isUserId(StandardCharsets.UTF_8.decode(bytes).toString());
   }
 
   private static ByteBuffer take(ByteBuffer rest, int length) {

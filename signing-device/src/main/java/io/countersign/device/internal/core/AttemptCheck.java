@@ -115,14 +115,15 @@ final class AttemptCheck {
     }
     SigningRequest asked = ledger.request(request).orElseThrow().request();
     requireValid(asked, now);
-    requireNotEnded(ledger, attempt);
+    requireNotStopped(ledger, request, attempt);
     requireActive(attempt, asked);
     evidence.requireUnexpired(attempt.basis().evidence(), asked, now);
     ledger.requireCommitment(attempt.ringRecord(), asked, now);
     return known(request, attempt, asked, mode);
   }
 
-  private static void requireNotEnded(AttemptLedger ledger, Attempt attempt) {
+  private void requireNotStopped(AttemptLedger ledger, Octets request, Attempt attempt) {
+    new PauseCheck(ring, holdings).afterVote(ledger, request, attempt);
     attempt
         .basis()
         .evidence()
@@ -141,14 +142,14 @@ final class AttemptCheck {
   }
 
   /**
-   * Returns a refusal if a finished result must be withheld because of a veto, or because the
-   * configuration changed during the computation, for example by a revocation (I3).
+   * Returns a refusal if a finished result must be withheld because of a veto or pause, or because
+   * the configuration changed during the computation, for example by a revocation (I3).
    */
   Optional<Refusal> over(AttemptLedger ledger, Octets request, Attempt attempt) {
     try {
       ledger.vetoes().requireNone(request);
       SigningRequest asked = ledger.request(request).orElseThrow().request();
-      requireNotEnded(ledger, attempt);
+      requireNotStopped(ledger, request, attempt);
       requireActive(attempt, asked);
       ring.key(asked.key()).ifPresent(key -> sessions.requireActive(key, attempt.plan().signers()));
       return Optional.empty();

@@ -30,6 +30,7 @@ import io.countersign.protocol.evidence.internal.delegation.Revocation;
 import io.countersign.protocol.evidence.internal.key.Contributions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.pause.PauseMessage;
 import io.countersign.protocol.internal.record.ProposedRecord;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
@@ -77,6 +78,7 @@ import org.jspecify.annotations.Nullable;
  *                                             on, all of the above is refused for that request
  *   Revoke         signed by the principal    log it, send Revoked; also while disarmed. From then
  *                                             on, approvals under that delegation do not count
+ *   Hold, End      a valid pause, or its end  log it, send a receipt; also while disarmed
  *   ShowCrl        signed by the key          log its new revocations, send CrlKnown
  *   ShowExpired    signed by the key, expired log that they are forgotten, send CrlKnown
  *   AskCrl                                    send CrlKnown; all three also while disarmed
@@ -199,6 +201,10 @@ public final class DeviceCore {
     if (message instanceof DeviceProtocol.Revoke revoke) {
       return revoke(step, from, revoke, received.now());
     }
+    Optional<PauseMessage> pausing = DeviceProtocol.enclosed(message, PauseMessage.class);
+    if (pausing.isPresent()) {
+      return pause(step, from, pausing.get(), received.now());
+    }
     if (message instanceof DeviceProtocol.AskCrl ask) {
       return CrlMessages.ask(step, ring, from, ask);
     }
@@ -261,6 +267,16 @@ public final class DeviceCore {
     return notice(seen, bad, "heads:statement", now).effect(new Effect.Fault(from));
   }
 
+  private Step pause(Step step, String from, PauseMessage message, Instant now) {
+    try {
+      return new PauseMessages(ring, self, identity).answer(step, from, message, now);
+    } catch (EvidenceException e) {
+      DeviceEvent bad = new DeviceEvent.BadMessage(e.check(), from + " sent " + e.getMessage());
+      return notice(step, bad, e.check(), now)
+          .send(from, DeviceProtocol.enclose(new PauseMessage.Rejected(e.check())));
+    }
+  }
+
   /** Logs the first valid veto of a request. The reply waits for the entry (I7). */
   private Step veto(Step step, String from, DeviceProtocol.Veto veto, Instant now) {
     DeviceProtocol reply = new DeviceProtocol.Vetoed(veto.request(), self.name());
@@ -293,15 +309,18 @@ public final class DeviceCore {
 
   /** Votes for an attempt if all checks pass, in the order given in docs/develop/auditing.md. */
   private Step vote(Step step, String from, Prepare prepare, Optional<Use> use, Instant now) {
-    AttemptLedger ledger = step.state().ledger();
     PrepareChecks.Checked checked = prepareChecks.check(prepare, use, now);
+    AttemptLedger ledger =
+        new PauseCheck(ring, holdings)
+            .beforeVote(step.state().ledger(), checked, prepare.content());
     SigningRequest request = checked.request().request();
     Optional<Slot> slot = checked.mandate().map(one -> Slot.of(one, use.orElseThrow().slot()));
     requireNoVeto(ledger.vetoes(), prepare, slot);
     Optional<Attempt> known = ledger.known(checked);
     if (known.isPresent()) {
       admit(checked, prepare);
-      return step.send(from, Replies.voted(prepare.request(), known.get()));
+      return step.with(step.state().with(ledger))
+          .send(from, Replies.voted(prepare.request(), known.get()));
     }
     // The quorum comes first: a configuration record is expensive to parse, and may be forged.
     List<String> approvals = requireQuorum(ledger, checked.request(), prepare, slot, now);

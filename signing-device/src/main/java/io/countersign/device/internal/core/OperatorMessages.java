@@ -10,6 +10,7 @@ import io.countersign.device.internal.ledger.DeviceEvent.Refused;
 import io.countersign.device.internal.ledger.DeviceEvent.Started;
 import io.countersign.device.internal.ledger.DeviceEvent.Voted;
 import io.countersign.device.internal.refusal.Printable;
+import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.wire.DeviceProtocol.LockedOut;
 import java.util.Locale;
 
@@ -26,6 +27,12 @@ public final class OperatorMessages {
       return new Effect.Note(
           false,
           "delegation " + revoked.request() + ": revoked by " + revoked.revocation().principal());
+    }
+    if (record instanceof DeviceEvent.PauseNoted noted) {
+      Pause pause = noted.pause().pause();
+      return noted.resume().isEmpty()
+          ? new Effect.Note(true, pause.describe())
+          : new Effect.Note(false, noted.person() + " resumed " + pause.target());
     }
     if (record instanceof DeviceEvent.CrlNoted noted) {
       return new Effect.Note(

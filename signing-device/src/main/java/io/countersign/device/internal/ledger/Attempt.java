@@ -86,7 +86,8 @@ public record Attempt(
     if (act instanceof DeviceEvent.Voted
         || act instanceof DeviceEvent.Vetoed
         || act instanceof DeviceEvent.Revoked
-        || act instanceof DeviceEvent.CrlNoted) {
+        || act instanceof DeviceEvent.CrlNoted
+        || act instanceof DeviceEvent.PauseNoted) {
       return this;
     }
     throw new IllegalStateException("no handler for " + act.getClass().getName());

@@ -8,11 +8,13 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
+import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -39,7 +41,8 @@ public final class AttemptLedger {
           ConfigCommitment.NONE,
           Vetoes.NONE,
           GrantSlots.NONE,
-          KnownCrls.NONE);
+          KnownCrls.NONE,
+          Pauses.NONE);
 
   /** Attempt numbers of an honest coordinator rarely exceed this. */
   private static final int FEW_ATTEMPTS = 256;
@@ -57,6 +60,7 @@ public final class AttemptLedger {
   private final Vetoes vetoes;
   private final GrantSlots grants;
   private final KnownCrls crls;
+  private final Pauses pauses;
 
   private AttemptLedger(
       IdMap<OpenRequest> requests,
@@ -66,7 +70,9 @@ public final class AttemptLedger {
       ConfigCommitment promise,
       Vetoes vetoes,
       GrantSlots grants,
-      KnownCrls crls) {
+      KnownCrls crls,
+      Pauses pauses) {
+    this.pauses = pauses;
     this.crls = crls;
     this.grants = grants;
     this.vetoes = vetoes;
@@ -113,7 +119,7 @@ public final class AttemptLedger {
         all = all.with(open.id(), open.request().notAfter(), retired.highestRetired());
       }
     }
-    return new AttemptLedger(apart, 0, all, forgottenUntil, promise, vetoes, grants, crls);
+    return new AttemptLedger(apart, 0, all, forgottenUntil, promise, vetoes, grants, crls, pauses);
   }
 
   /** Returns the requests that are kept in full. */
@@ -146,6 +152,15 @@ public final class AttemptLedger {
     return crls;
   }
 
+  public Pauses pauses() {
+    return pauses;
+  }
+
+  public AttemptLedger with(Pauses other) {
+    return new AttemptLedger(
+        requests, attempts, finished, forgottenUntil, promise, vetoes, grants, crls, other);
+  }
+
   /** Adds pages of a grant's slots. */
   public AttemptLedger with(GrantSlots.Held part) {
     return with(grants.with(part));
@@ -153,7 +168,7 @@ public final class AttemptLedger {
 
   private AttemptLedger with(GrantSlots slots) {
     return new AttemptLedger(
-        requests, attempts, finished, forgottenUntil, promise, vetoes, slots, crls);
+        requests, attempts, finished, forgottenUntil, promise, vetoes, slots, crls, pauses);
   }
 
   /** Adds a veto. That of a grant frees its slots, because the veto lasts at least as long. */
@@ -166,7 +181,8 @@ public final class AttemptLedger {
         promise,
         vetoes.with(veto),
         grants.without(veto.request()),
-        crls);
+        crls,
+        pauses);
   }
 
   /** Adds a request whose attempts are all retired. */
@@ -176,11 +192,12 @@ public final class AttemptLedger {
 
   public AttemptLedger with(FinishedRequests more) {
     return new AttemptLedger(
-        requests, attempts, more, forgottenUntil, promise, vetoes, grants, crls);
+        requests, attempts, more, forgottenUntil, promise, vetoes, grants, crls, pauses);
   }
 
   public AttemptLedger withForgotten(long until) {
-    return new AttemptLedger(requests, attempts, finished, until, promise, vetoes, grants, crls);
+    return new AttemptLedger(
+        requests, attempts, finished, until, promise, vetoes, grants, crls, pauses);
   }
 
   /** Applies a signing action. An action on a forgotten request adds no attempt. */
@@ -192,9 +209,24 @@ public final class AttemptLedger {
     if (act instanceof DeviceEvent.Revoked revoked) {
       return with(Vetoes.of(revoked.revocation()));
     }
+    if (act instanceof DeviceEvent.PauseNoted noted) {
+      return with(
+          pauses.with(
+              noted.pause(),
+              noted.resume().isPresent(),
+              noted.resume().map(Resume::read).map(Resume::end).orElse(List.of())));
+    }
     if (act instanceof DeviceEvent.CrlNoted noted) {
       return new AttemptLedger(
-          requests, attempts, finished, forgottenUntil, promise, vetoes, grants, crls.with(noted));
+          requests,
+          attempts,
+          finished,
+          forgottenUntil,
+          promise,
+          vetoes,
+          grants,
+          crls.with(noted),
+          pauses);
     }
     if (act instanceof Voted voted) {
       OpenRequest open =
@@ -245,7 +277,7 @@ public final class AttemptLedger {
     return bound.equals(promise)
         ? this
         : new AttemptLedger(
-            requests, attempts, finished, forgottenUntil, bound, vetoes, grants, crls);
+            requests, attempts, finished, forgottenUntil, bound, vetoes, grants, crls, pauses);
   }
 
   /** Replaces a request after some of its attempts were retired. */
@@ -262,7 +294,8 @@ public final class AttemptLedger {
         promise,
         vetoes,
         grants,
-        crls);
+        crls,
+        pauses);
   }
 
   /**
@@ -279,7 +312,8 @@ public final class AttemptLedger {
         promise,
         vetoes,
         grants,
-        crls);
+        crls,
+        pauses);
   }
 
   /**
@@ -361,7 +395,7 @@ public final class AttemptLedger {
       until = keptGrants.has(grant.id()) ? until : Math.max(until, grant.notAfter());
     }
     return new AttemptLedger(
-        kept, left, keptFinished, until, promise, keptVetoes, keptGrants, crls);
+        kept, left, keptFinished, until, promise, keptVetoes, keptGrants, crls, pauses);
   }
 
   /**

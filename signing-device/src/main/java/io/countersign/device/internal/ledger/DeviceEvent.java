@@ -2,6 +2,8 @@ package io.countersign.device.internal.ledger;
 
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.delegation.Revocation;
+import io.countersign.protocol.internal.pause.Resume;
+import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.internal.x509.RevokedEntry;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -172,6 +174,28 @@ public sealed interface DeviceEvent {
     public CrlNoted {
       revoked = List.copyOf(revoked);
       expired = List.copyOf(expired);
+    }
+
+    @Override
+    public Octets request() {
+      return Octets.EMPTY;
+    }
+
+    @Override
+    public int attempt() {
+      return 0;
+    }
+  }
+
+  /**
+   * The acceptance of a pause or of its end. It concerns no request.
+   *
+   * @param resume for an end, one of the quorum's signed statements; each has an event of its own
+   */
+  record PauseNoted(SignedPause pause, Optional<String> resume) implements Act {
+    /** Returns the name of the person who paused or resumed. */
+    public String person() {
+      return resume.map(text -> Resume.read(text).person()).orElse(pause.pause().person());
     }
 
     @Override

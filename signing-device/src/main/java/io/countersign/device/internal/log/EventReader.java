@@ -17,6 +17,8 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Revocation;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.internal.pause.Resume;
+import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.internal.x509.RevokedEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.thresholdrsa.HeaderHash;
@@ -83,6 +85,16 @@ public final class EventReader {
   }
 
   private static Act act(LogRecord record) {
+    if (record.kind().equals(EventWriter.PAUSE)) {
+      return new DeviceEvent.PauseNoted(
+          SignedPause.read(record.text(EventWriter.PAUSE)), Optional.empty());
+    }
+    if (record.kind().equals(EventWriter.RESUME)) {
+      String text = record.text(EventWriter.RESUME);
+      Resume unused = Resume.read(text);
+      return new DeviceEvent.PauseNoted(
+          SignedPause.read(record.text(EventWriter.PAUSE)), Optional.of(text));
+    }
     if (record.kind().equals(EventWriter.REVOCATION)) {
       String text = record.text(EventWriter.REVOCATION);
       return new DeviceEvent.Revoked(Revocation.read(text), text);

@@ -35,6 +35,8 @@ import java.util.Map;
  *   proof       attempt proof
  *   veto        agent signed dissent
  *   revocation  agent certificate revocation
+ *   pause       agent pause
+ *   resume      agent pause resume
  *   node-crl    key number digest revoked[] expired[]
  * </pre>
  *
@@ -51,6 +53,8 @@ public final class EventWriter {
   static final String HOP_ANSWER = "hop-answer";
   public static final String PROOF = "proof";
   static final String VETO = "veto";
+  static final String PAUSE = "pause";
+  static final String RESUME = "resume";
   static final String REVOCATION = "revocation";
 
   /** Release 0.2.0 skips kinds with this prefix, so a device can go back to it. */
@@ -91,6 +95,9 @@ public final class EventWriter {
               revoked.revocation().certificate(),
               REVOCATION,
               revoked.text()));
+    }
+    if (record instanceof DeviceEvent.PauseNoted noted) {
+      return pause(noted);
     }
     if (record instanceof DeviceEvent.CrlNoted noted) {
       return LogEntry.of(
@@ -138,6 +145,13 @@ public final class EventWriter {
               "ring", started.ring().hex()));
     }
     throw new IllegalStateException("no handler for " + record.getClass().getName());
+  }
+
+  private static LogEntry pause(DeviceEvent.PauseNoted noted) {
+    Map<String, Object> body =
+        new HashMap<>(Map.of("agent", noted.person(), PAUSE, noted.pause().text()));
+    noted.resume().ifPresent(text -> body.put(RESUME, text));
+    return LogEntry.of(noted.resume().isPresent() ? RESUME : PAUSE, body);
   }
 
   private static LogEntry actEntry(Act act) {

@@ -5,10 +5,12 @@ import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.ledger.ConfigCommitment;
 import io.countersign.device.internal.ledger.GrantSlots;
 import io.countersign.device.internal.ledger.OpenRequest;
+import io.countersign.device.internal.ledger.Pauses;
 import io.countersign.device.internal.ledger.Vetoes;
 import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.log.LatestRecords;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogMemory;
@@ -41,6 +43,7 @@ import java.util.stream.Stream;
  *   device-memory   record digest until given requests[]    the commitment to a configuration record
  *   device-memory   vetoes[]                                a batch, each REQUEST:NOT_AFTER:PERSON
  *   device-memory   slots mandateEnd page documents         some bound slots of a grant
+ *   device-memory   pause ended requests[]                  a pause, and some requests that its end ended
  *   node-crl        as {@link EventWriter} writes it        some revocations of a CA's key
  * </pre>
  *
@@ -128,8 +131,27 @@ public final class LedgerSnapshot implements LogMemory {
       new TreeMap<>(grant.pages())
           .forEach((number, page) -> entries.add(() -> slots(grant, number, page)));
     }
+    for (Pauses.Known pause : retired.pauses().known().values()) {
+      List<String> ended = pause.requests().stream().sorted().toList();
+      for (int from = 0; from <= ended.size(); from += IDS) {
+        List<String> some = ended.subList(from, Math.min(ended.size(), from + IDS));
+        entries.add(() -> pause(pause, some));
+      }
+    }
     retired.crls().snapshot().forEach(noted -> entries.add(() -> EventWriter.entry(noted)));
     return entries.stream().map(Supplier::get);
+  }
+
+  private static LogEntry pause(Pauses.Known pause, List<String> requests) {
+    return LogEntry.of(
+        KIND,
+        Map.of(
+            EventWriter.PAUSE,
+            pause.signed().text(),
+            "ended",
+            pause.ended(),
+            "requests",
+            requests));
   }
 
   private static LogEntry slots(GrantSlots.Held grant, int number, Octets page) {
@@ -225,6 +247,11 @@ public final class LedgerSnapshot implements LogMemory {
     if (record.has(FINISHED)) {
       Octets piece = Octets.of(Base64.getDecoder().decode(record.text(FINISHED)));
       return before.with(before.done().with(piece));
+    }
+    if (record.has(EventWriter.PAUSE)) {
+      SignedPause pause = SignedPause.read(record.text(EventWriter.PAUSE));
+      return before.with(
+          before.pauses().with(pause, record.flag("ended"), record.texts("requests")));
     }
     if (record.has(VETOES)) {
       AttemptLedger ledger = before;

@@ -1,0 +1,60 @@
+package io.countersign.device.internal.core;
+
+import io.countersign.device.internal.check.PrepareChecks;
+import io.countersign.device.internal.check.ShareInventory;
+import io.countersign.device.internal.ledger.Attempt;
+import io.countersign.device.internal.ledger.AttemptLedger;
+import io.countersign.device.internal.ledger.VoteEvidence;
+import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.pause.Pause;
+import io.countersign.protocol.internal.pause.Repair;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.Refusal;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses what people or the site's operator have paused: before a vote, before each use of a
+ * share, and before a result leaves.
+ */
+record PauseCheck(Ring ring, ShareInventory holdings) {
+  /** Checks a request with its content, and returns the ledger to go on with. */
+  AttemptLedger beforeVote(
+      AttemptLedger ledger, PrepareChecks.Checked checked, @Nullable Octets content) {
+    SigningRequest request = checked.request().request();
+    Repair repair = Repair.of(ring, request, content);
+    require(
+        ledger,
+        request,
+        checked.mandate().map(Mandate::parent).orElse(checked.request()).id(),
+        repair);
+    return repair == Repair.of(ring, request, null)
+        ? ledger
+        : ledger.with(ledger.pauses().withRevocation(checked.request().id()));
+  }
+
+  void afterVote(AttemptLedger ledger, Octets id, Attempt attempt) {
+    SigningRequest request = ledger.request(id).orElseThrow().request();
+    Repair repair =
+        ledger.pauses().revocations().contains(id)
+            ? Repair.REVOCATION
+            : Repair.of(ring, request, null);
+    require(
+        ledger,
+        request,
+        attempt.basis().evidence().mandate().map(VoteEvidence.Parent::id).orElse(id),
+        repair);
+  }
+
+  private void require(
+      AttemptLedger ledger, SigningRequest request, Octets approved, Repair repair) {
+    ledger.pauses().requireNone(request, approved, repair);
+    Optional<String> local = repair == Repair.NONE ? holdings.localPause() : Optional.empty();
+    if (local.isPresent()) {
+      throw new RefusalException(Refusal.Code.NOT_READY, Pause.CHECK, local.get());
+    }
+  }
+}
