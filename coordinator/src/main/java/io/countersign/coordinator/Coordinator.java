@@ -23,6 +23,8 @@ import io.countersign.coordinator.internal.node.HealthMonitor;
 import io.countersign.coordinator.internal.node.SecureChannel;
 import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
+import io.countersign.coordinator.internal.pause.PauseBoard;
+import io.countersign.coordinator.internal.pause.PauseStore;
 import io.countersign.coordinator.internal.request.RecordOrder;
 import io.countersign.coordinator.internal.support.Replies;
 import io.countersign.coordinator.internal.token.TokenStore;
@@ -125,6 +127,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .onMessage(CoordinatorCommand.AskTokens.class, this::onAskTokens)
         .onMessage(CoordinatorCommand.ChangeDelegation.class, this::onChangeDelegation)
         .onMessage(InternalMessage.FromDelegations.class, m -> onDelegationNotice(m.notice()))
+        .onMessage(InternalMessage.FromPauses.class, m -> onPauseNotice(m.notice()))
         .onMessage(CoordinatorCommand.GetStatus.class, reads::onStatus)
         .onMessage(CoordinatorCommand.GetCustody.class, this::onGetCustody)
         .onMessage(CoordinatorCommand.GetProgress.class, this::onGetProgress)
@@ -214,6 +217,11 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
     CaService.get(getContext().getSystem())
         .vetoes()
         .ifPresent(store -> node.parts.vetoes().tell(new VetoForwarder.Serve(store)));
+    var fromPauses =
+        getContext().messageAdapter(PauseStore.Notice.class, InternalMessage.FromPauses::new);
+    var pauses =
+        getContext().spawn(PauseStore.create(node.parts.pauses(), node.log, fromPauses), "pauses");
+    PauseBoard.get(getContext().getSystem()).follow(node.parts.pauses(), pauses);
     requests.recover(directory);
     reportRecovery();
   }
@@ -225,6 +233,10 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
       delegations.tell(new DelegationStore.Change(message));
     }
     return Behaviors.same();
+  }
+
+  private Behavior<Message> onPauseNotice(PauseStore.Notice notice) {
+    return notice.logFailure().map(cause -> halt(cause, List.of())).orElseGet(requests::wakeAll);
   }
 
   private Behavior<Message> onDelegationNotice(DelegationStore.Notice notice) {
@@ -241,6 +253,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private void reportRecovery() {
     if (!recovered && node.board.isServing() && node.index.isRecovered()) {
       recovered = true;
+      node.parts.pauses().open().setComplete();
       node.parts.order().updateAndGet(RecordOrder::asRead);
       node.custody.tell(new CustodyActor.Take(new CustodyInput.Recovered()));
     }
@@ -308,6 +321,7 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
   private Behavior<Message> onChannelNotice(SecureChannel.Notice notice) {
     if (notice instanceof SecureChannel.Arrived m) {
       if (!node.rehearsals.take(m.from(), m.message())
+          && !node.parts.pauses().take(m.from(), m.message())
           && !node.crls.take(m.from(), m.message())
           && !node.excerpts.take(m.from(), m.message())
           && !node.validators.take(m.from(), m.message())) {

@@ -6,6 +6,7 @@ import io.countersign.coordinator.internal.entity.RequestNotice;
 import io.countersign.coordinator.internal.node.ConfigDistributor;
 import io.countersign.coordinator.internal.node.CustodyActor;
 import io.countersign.coordinator.internal.node.SecureChannel;
+import io.countersign.coordinator.internal.pause.PauseStore;
 
 /**
  * Internal messages of a {@link Coordinator}: its timers, and its children's notices as the message
@@ -26,6 +27,9 @@ sealed interface InternalMessage extends Coordinator.Message {
 
   /** A change of the delegations, or a failure to log one. */
   record FromDelegations(DelegationStore.Notice notice) implements InternalMessage {}
+
+  /** A change of the pauses, or a failure to log one. */
+  record FromPauses(PauseStore.Notice notice) implements InternalMessage {}
 
   /** A timer or termination message of the request actors. */
   record Supervision(RequestActors.Signal signal) implements InternalMessage {}

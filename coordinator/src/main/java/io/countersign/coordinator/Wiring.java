@@ -34,6 +34,7 @@ import io.countersign.coordinator.internal.node.SecureChannel;
 import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.internal.notice.QueuedListener;
+import io.countersign.coordinator.internal.pause.PauseRelay;
 import io.countersign.coordinator.internal.request.RecordOrder;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.status.Activity;
@@ -45,6 +46,7 @@ import io.countersign.coordinator.internal.support.MonotonicClock;
 import io.countersign.coordinator.internal.survival.CardUses;
 import io.countersign.coordinator.internal.token.TokenCache;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NoticeLog;
 import io.countersign.protocol.log.GroupCommitter;
@@ -130,7 +132,7 @@ final class Wiring {
             + OpenRequests.ADMIN_PLACES_IN_ALL
             + limits.recoveries()
             + NoticeLog.MAX_PENDING
-            + 2;
+            + 3;
     this.log = GroupCommitter.start(auditLog.log(), most);
     CaService.get(context.getSystem()).auditTo(log);
     Counters counters = new Counters(activity);
@@ -195,6 +197,13 @@ final class Wiring {
             new LatestBook(),
             new AtomicReference<>(RecordOrder.UNREAD),
             CardUses.get(context.getSystem()),
+            new PauseRelay(
+                ring,
+                setup.clock(),
+                (device, message) ->
+                    channel.tell(
+                        new SecureChannel.SendRecord(
+                            new SecureChannel.Send(device, message), Feature.PAUSES.version()))),
             fromRequests);
     this.requests =
         new RequestActors<>(

@@ -9,10 +9,13 @@ import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.internal.node.ExcerptMessage;
 import io.countersign.protocol.internal.node.LogExcerpt;
+import io.countersign.protocol.internal.pause.PauseMessage;
+import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.internal.x509.CopyMessage;
 import io.countersign.protocol.internal.x509.CrlContents;
 import io.countersign.protocol.internal.x509.SignedDer;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
+import io.countersign.protocol.testing.TestPauses;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
@@ -35,10 +38,12 @@ import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * A fake device that signs with real shares but checks little. It can be told to lie: its partial
@@ -51,6 +56,8 @@ public final class FakeDevice {
   private final Map<Octets, SessionHeader> headers = new HashMap<>();
   private final List<DeviceProtocol> received = new ArrayList<>();
   private final FakeHolder holder;
+  private final Map<String, String> pauses = new HashMap<>();
+  private final Set<String> resumed = new HashSet<>();
   private boolean lies;
   private int load;
   private TestResharing resharing;
@@ -104,6 +111,10 @@ public final class FakeDevice {
           new ExcerptMessage.ExcerptRead(
               m.id(), LogExcerpt.Signed.none("no log of " + m.question().keys())));
     }
+    Optional<PauseMessage> pausing = DeviceProtocol.enclosed(message, PauseMessage.class);
+    if (pausing.isPresent()) {
+      return DeviceProtocol.enclose(aboutPauses(pausing.get()));
+    }
     CopyMessage copying = DeviceProtocol.enclosed(message, CopyMessage.class).orElse(null);
     if (copying instanceof CopyMessage.AskCopies m) {
       return DeviceProtocol.enclose(new CopyMessage.CopiesKept(m.id(), 0, 0, Octets.EMPTY));
@@ -145,6 +156,21 @@ public final class FakeDevice {
       return provedHop(m);
     }
     throw new IllegalArgumentException("not a question: " + message);
+  }
+
+  private PauseMessage aboutPauses(PauseMessage message) {
+    String id;
+    if (message instanceof PauseMessage.Hold hold) {
+      id = SignedPause.read(hold.pause()).id();
+      pauses.put(id, hold.pause());
+    } else if (message instanceof PauseMessage.End end) {
+      id = SignedPause.read(end.pause()).id();
+      resumed.add(id);
+    } else {
+      pauses.keySet().removeAll(resumed);
+      return new PauseMessage.Pauses(List.copyOf(pauses.values()), resumed.size());
+    }
+    return new PauseMessage.Receipt(TestPauses.receipt(ring, name, id, resumed.contains(id)));
   }
 
   public DeviceProtocol.DeviceState state(long id) {

@@ -133,6 +133,7 @@ final class InboxRoutes {
                                           .read(request, caller.card(), sightOf(caller))));
 
                   case "history" -> ofHistory(request);
+                  case "pauses" -> new PauseRoutes(asker, bodies, calls).ofCard(request, card);
                   case "delegations" -> delegations.ofCard(request, card);
                   default -> oneRequest(request, card, id);
                 }));

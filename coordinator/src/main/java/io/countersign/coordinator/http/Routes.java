@@ -364,6 +364,7 @@ final class Routes {
         path("log-head", () -> logHead.of(request, requester)),
         path("rehearsal", () -> rehearsal.ofRequester(request, requester)),
         path("delegations", delegations::ofRequester),
+        path("pauses", () -> new PauseRoutes(asker, bodies, calls).ofRequester(requester)),
         path("custody", () -> onGet(this::custody)),
         path("metrics", () -> onGet(() -> metrics.answer(requester))),
         path("health", () -> onGet(() -> health(requester))),

@@ -7,12 +7,14 @@ import akka.http.javadsl.model.headers.RawHeader;
 import io.countersign.coordinator.Admission;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.pause.PauseBoard;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.quorum.Comparison;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.util.List;
@@ -118,6 +120,13 @@ final class Submissions {
 
   CompletionStage<Submitted> submitIfAdmitted(
       SignedRequest signed, SubmitBody body, Duration waitFor) {
+    Optional<Pause> pause =
+        PauseBoard.get(asker.system())
+            .book()
+            .stopping(setup.ring(), signed.request(), body.content());
+    if (pause.isPresent()) {
+      return knownOrRefused(signed, new EvidenceException(Pause.CHECK, pause.get().refusal()));
+    }
     return new ContentAdmission(asker, setup.ring())
         .refusal(signed, body.content())
         .thenCombine(

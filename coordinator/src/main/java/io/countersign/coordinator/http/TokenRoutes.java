@@ -42,6 +42,7 @@ final class TokenRoutes {
           "keys",
           "locks",
           "delegations",
+          "pauses",
           "certificates",
           "records",
           "formats",

@@ -22,12 +22,14 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyReceipt;
+import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.internal.rehearsal.CardProof;
 import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.sealed.SealedSender;
 import io.countersign.protocol.testing.TestCrls;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestLimits;
+import io.countersign.protocol.testing.TestPauses;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
@@ -40,6 +42,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -307,6 +310,25 @@ class ApiDescriptionTest {
     calls.put(
         "askValidators",
         () -> api.send("/v1/keys/main/validation", "{\"question\": \"e30=\"}", ""));
+
+    TestPauses pauses = new TestPauses(people, RING.ring(), Instant.now());
+    List<SignedPause> paused = new ArrayList<>();
+    calls.put(
+        "pause",
+        () -> {
+          people.upgrade(RING.ring(), 6);
+          paused.add(pauses.ofKey("ada"));
+          return api.call(people, "ada", "/v1/inbox/pauses", paused.get(0).text());
+        });
+    calls.put("pauses", () -> api.send("/v1/pauses", "", ""));
+    calls.put("showPausesToAgent", () -> api.call(people, "bo", "/v1/inbox/pauses", ""));
+    calls.put(
+        "resume",
+        () -> {
+          api.call(people, "ada", "/v1/inbox/pauses/resume", pauses.resume("ada", paused.get(0)));
+          return api.call(
+              people, "bo", "/v1/inbox/pauses/resume", pauses.resume("bo", paused.get(0)));
+        });
 
     Map<String, Operation> operations = operations();
     assertThat(calls.keySet()).containsExactlyInAnyOrderElementsOf(operations.keySet());

@@ -118,6 +118,7 @@ final class RequestPublisher {
           .prohibition()
           .ifPresent(veto -> parts.vetoes().tell(toDevices(stored.resolved(), veto)));
       shown = Optional.of(view);
+      listForResumers(stored, view);
       long bytes =
           stored.isOpen() || stored.isMandate()
               ? stored.resolved().content().map(Octets::length).orElse(0)
@@ -126,6 +127,22 @@ final class RequestPublisher {
         parts.parent().tell(new RequestNotice.RecordRequested(stored, view));
       }
       parts.parent().tell(new RequestNotice.Updated(id, view, bytes));
+    }
+  }
+
+  private void listForResumers(RequestState stored, RequestView view) {
+    if (stored.isOpen() && !stored.isUse()) {
+      boolean approved = !view.state().equals(RequestView.COLLECTING);
+      parts
+          .pauses()
+          .open()
+          .put(
+              parts.core().ring(),
+              stored.resolved().signed(),
+              stored.resolved().content(),
+              approved);
+    } else {
+      parts.pauses().open().remove(id);
     }
   }
 

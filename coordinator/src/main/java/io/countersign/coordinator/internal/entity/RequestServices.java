@@ -12,6 +12,7 @@ import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.coordinator.internal.node.SecureChannel;
 import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
+import io.countersign.coordinator.internal.pause.PauseRelay;
 import io.countersign.coordinator.internal.request.RecordOrder;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.status.Counters;
@@ -58,6 +59,7 @@ public record RequestServices(
     LatestBook delegations,
     AtomicReference<RecordOrder> order,
     CardUses cards,
+    PauseRelay pauses,
     ActorRef<RequestNotice> parent) {
 
   /** Returns a test of a request's key and requester, true if an approver may see the request. */

@@ -179,7 +179,8 @@ final class RequestSteps {
         parts.board().latencies(),
         parts.delegations().get(),
         Objects.requireNonNull(parts.order().get()),
-        parts.cards());
+        parts.cards(),
+        parts.pauses().book());
   }
 
   /**

@@ -1,4 +1,7 @@
-/** The pauses that the coordinator keeps, and the devices' acknowledgements of them. */
+/**
+ * Pauses at the coordinator. {@link PauseStore} journals the {@link PauseBook}, {@link PauseRelay}
+ * keeps the devices in step with it, and {@link PauseBoard} shows both to the API.
+ */
 @NullMarked
 package io.countersign.coordinator.internal.pause;
 

@@ -54,7 +54,9 @@ final class Attempts {
     Optional<Planner.Choice> choice =
         planner.choose(
             resolved.record().phf(), resolved.spread(), step.limits().scheduling().near());
-    if (choice.isEmpty() || QuorumView.of(step).whyHeld().isPresent()) {
+    if (choice.isEmpty()
+        || QuorumView.of(step).whyHeld().isPresent()
+        || QuorumView.of(step).whyPaused().isPresent()) {
       return;
     }
     if (!step.context().slot()) {

@@ -230,6 +230,12 @@ final class DeviceReplyHandler {
       step.phase(new Phase.Idle());
       return;
     }
+    Optional<String> paused =
+        QuorumView.of(step).whyPaused().or(QuorumView.of(step)::whyNotResumed);
+    if (paused.isPresent()) {
+      Attempts.fail(step, paused.get(), List.of(), List.of());
+      return;
+    }
     if (!Quorums.confirm(step)) {
       Attempts.fail(
           step, "approvals stopped counting while the devices signed", List.of(), List.of());

@@ -105,6 +105,23 @@ public final class QuorumView {
         .or(() -> planner().approvalsComplete() ? gate().whyHeld() : Optional.empty());
   }
 
+  /** Returns the pause for which the request waits, in words. */
+  Optional<String> whyPaused() {
+    return context.pauses().whyHeld(ring, stored.resolved().request(), stored.resolved().content());
+  }
+
+  /** Returns the reason if a resumption has ended the request, or its batch or grant. */
+  Optional<String> whyNotResumed() {
+    return context
+        .pauses()
+        .whyEnded(
+            stored
+                .mandate()
+                .cover()
+                .map(cover -> cover.mandate().id())
+                .orElse(stored.resolved().id()));
+  }
+
   SurvivalGate gate() {
     SurvivalGate known = gate;
     if (known == null) {

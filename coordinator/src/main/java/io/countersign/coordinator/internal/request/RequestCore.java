@@ -103,6 +103,7 @@ import java.util.Optional;
  *                    turn
  *  63    any idle    a record lacks proof that a key    waiting       nothing; see SurvivalGate
  *                    survives it
+ *  64    any idle    a pause stops it                   waiting       nothing; Failed if those who resume do not keep it
  * </pre>
  *
  * <p>"Asking" is voting, releasing, chaining or proving; in proving, lines 15, 17 and 18 are line
@@ -245,7 +246,8 @@ public final class RequestCore {
       step.emit(new RequestEvent.Expired(step.seconds()));
       return;
     }
-    Optional<String> over = step.resolved().whyOver(step.ring());
+    Optional<String> over =
+        step.resolved().whyOver(step.ring()).or(QuorumView.of(step)::whyNotResumed);
     if (over.isPresent()) {
       step.emit(new RequestEvent.Failed(over.get(), step.seconds()));
       return;

@@ -127,6 +127,7 @@ public final class RequestViews {
     }
     parts.addAll(quorumView.unlocking().unlockHints());
     quorumView.whyHeld().ifPresent(parts::add);
+    quorumView.whyPaused().ifPresent(parts::add);
     parts.remove("");
     return String.join("; ", parts);
   }
@@ -156,7 +157,9 @@ public final class RequestViews {
     PerfectHashFamily family = resolved.record().phf();
     if (!(progress.phase() instanceof Phase.Idle)
         || stored.running()
-        || (planner.choose(family, 0, Set.of()).isPresent() && quorumView.whyHeld().isEmpty())) {
+        || (planner.choose(family, 0, Set.of()).isPresent()
+            && quorumView.whyHeld().isEmpty()
+            && quorumView.whyPaused().isEmpty())) {
       return RequestView.SIGNING;
     }
     return planner.approvalsComplete() ? RequestView.WAITING : RequestView.COLLECTING;

@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.request;
 import io.countersign.coordinator.internal.delegation.DelegationBook;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.LatencyEstimator;
+import io.countersign.coordinator.internal.pause.PauseBook;
 import io.countersign.coordinator.internal.survival.CardUses;
 import java.time.Instant;
 
@@ -28,7 +29,8 @@ public record StepContext(
     LatencyEstimator latencies,
     DelegationBook delegations,
     RecordOrder order,
-    CardUses cards) {
+    CardUses cards,
+    PauseBook pauses) {
 
   /** Creates a context without other requests for records. */
   public StepContext(
@@ -50,7 +52,8 @@ public record StepContext(
         latencies,
         delegations,
         RecordOrder.NONE,
-        new CardUses());
+        new CardUses(),
+        PauseBook.EMPTY);
   }
 
   /** Creates a context without delegations. */

@@ -15,6 +15,7 @@ import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.LatencyEstimator;
 import io.countersign.coordinator.internal.health.LockReports;
+import io.countersign.coordinator.internal.pause.PauseBook;
 import io.countersign.coordinator.internal.survival.CardUses;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
@@ -135,7 +136,8 @@ public final class RequestBench {
                 latencies,
                 delegations,
                 order,
-                cards));
+                cards,
+                PauseBook.EMPTY));
     RequestState folded = stored;
     for (RequestEvent event : last.events()) {
       folded = folded.apply(event, ring.ring());

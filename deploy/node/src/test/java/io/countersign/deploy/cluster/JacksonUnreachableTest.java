@@ -29,8 +29,11 @@ import scala.jdk.javaapi.CollectionConverters;
 
 /** Checks that a peer cannot hand bytes to a Jackson serializer of a node that the test starts. */
 class JacksonUnreachableTest {
-  /** Akka's three Jackson serializers, then those of request, token and delegation events. */
-  private static final List<Integer> IDENTIFIERS = List.of(31, 32, 33, 0x0c52, 0x0c53, 0x0c55);
+  /**
+   * Akka's three Jackson serializers, then those of request, token, delegation and pause events.
+   */
+  private static final List<Integer> IDENTIFIERS =
+      List.of(31, 32, 33, 0x0c52, 0x0c53, 0x0c55, 0x0c56);
 
   /** A well-formed {@code expired/1} event. */
   private static final byte[] EVENT = HexFormat.of().parseHex("bf6261741a6b0166f7ff");
@@ -57,7 +60,7 @@ class JacksonUnreachableTest {
         .noneMatch(JacksonSerializer.class::isInstance);
     for (int id : IDENTIFIERS) {
       String manifest =
-          Map.of(0x0c53, "token-ended/1", 0x0c55, "delegation-revoked/1")
+          Map.of(0x0c53, "token-ended/1", 0x0c55, "delegation-revoked/1", 0x0c56, "paused/1")
               .getOrDefault(id, "expired/1");
       assertThat(serialization.deserialize(Frames.gzip(1 << 20), id, manifest).failed().get())
           .hasMessageMatching(".* is (disabled|not a CBOR map)");

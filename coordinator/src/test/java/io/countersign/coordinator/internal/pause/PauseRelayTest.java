@@ -1,0 +1,207 @@
+package io.countersign.coordinator.internal.pause;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.coordinator.FakeDevice;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.internal.pause.PauseMessage;
+import io.countersign.protocol.internal.pause.SignedPause;
+import io.countersign.protocol.testing.TestPauses;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.time.NodeClock;
+import io.countersign.protocol.wire.DeviceProtocol;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests that the coordinator and the devices agree again after either has lost or missed something.
+ */
+class PauseRelayTest {
+  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final Ring ring = made.ring();
+  private final TestPeople people = new TestPeople(made);
+  private final TestPauses pauses = new TestPauses(people, ring, Instant.now());
+  private final Map<String, FakeDevice> devices = new TreeMap<>();
+  private final Queue<Runnable> network = new ArrayDeque<>();
+  private final List<PauseMessage> sent = new ArrayList<>();
+  private final SignedPause pause;
+  private PauseRelay relay;
+  private long nanos;
+
+  private final Clock clock =
+      new NodeClock() {
+        @Override
+        public long nanoTime() {
+          return nanos;
+        }
+
+        @Override
+        public Instant instant() {
+          return Instant.now();
+        }
+
+        @Override
+        public ZoneId getZone() {
+          return ZoneOffset.UTC;
+        }
+
+        @Override
+        public Clock withZone(ZoneId zone) {
+          return this;
+        }
+      };
+
+  PauseRelayTest() {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    people.upgrade(ring, 6);
+    pause = pauses.ofKey("cy");
+    startWithEmptyJournal();
+    store(new PauseDecisions(relay).pause("cy", pause.text()));
+  }
+
+  private void startWithEmptyJournal() {
+    relay =
+        new PauseRelay(
+            ring,
+            clock,
+            (to, message) -> {
+              sent.add(DeviceProtocol.enclosed(message, PauseMessage.class).orElseThrow());
+              FakeDevice device = devices.get(to);
+              if (device != null) {
+                network.add(() -> relay.take(to, device.answer(message)));
+              }
+            });
+    publish(PauseBook.EMPTY);
+  }
+
+  private void publish(PauseBook book) {
+    relay.publish(book, found -> network.add(() -> store(new PauseDecisions(relay).adopt(found))));
+  }
+
+  private void store(List<PauseEvent> events) {
+    events.forEach(event -> publish(relay.book().apply(event)));
+  }
+
+  private void resume(String... names) {
+    for (String name : names) {
+      store(new PauseDecisions(relay).resume(name, pauses.resume(name, pause)));
+    }
+  }
+
+  /** Starts some devices without any memory, lets a minute pass, and returns the pause. */
+  private PauseView settle(String... fresh) {
+    List.of(fresh).forEach(name -> devices.put(name, new FakeDevice(made, name)));
+    nanos += Duration.ofMinutes(1).toNanos();
+    sent.clear();
+    devices.forEach((name, device) -> relay.take(name, device.state(0)));
+    while (!network.isEmpty()) {
+      network.remove().run();
+    }
+    return new PauseViews(relay).all(Optional.empty()).get(0);
+  }
+
+  @Test
+  void itIsStoppedOnlyByEnoughDevicesOwnReceiptsAndKeepsTrying() {
+    relay.take(
+        "device-2",
+        DeviceProtocol.enclose(
+            new PauseMessage.Receipt(TestPauses.receipt(made, "device-1", pause.id(), false))));
+
+    assertThat(settle("device-1").state()).isEqualTo(PauseView.PAUSING);
+    assertThat(settle("device-2").state()).isEqualTo(PauseView.STOPPED);
+    assertThat(settle("device-3").missing()).isEmpty();
+    settle();
+    assertThat(sent).containsOnly(new PauseMessage.AskPauses());
+  }
+
+  @Test
+  void aRestoredDeviceGetsThePauseOfARevokedCardAndLaterItsEnd() {
+    settle("device-1", "device-2", "device-3");
+    people.take(ring, RingChange.of(ring).revoke("cy"));
+
+    settle("device-3");
+    assertThat(sent)
+        .anyMatch(one -> one instanceof PauseMessage.Hold hold && !hold.voucher().isEmpty());
+    resume("ada", "bo");
+    settle();
+    settle("device-3");
+    assertThat(sent).anyMatch(PauseMessage.End.class::isInstance);
+  }
+
+  @Test
+  void aRestoredCoordinatorLearnsThePauseFromTheDevices() {
+    settle("device-1");
+    startWithEmptyJournal();
+    assertThat(settle("device-2").state()).isEqualTo(PauseView.STOPPED);
+
+    people.take(ring, RingChange.of(ring).revoke("cy"));
+    startWithEmptyJournal();
+    assertThat(settle().state()).isEqualTo(PauseView.STOPPED);
+  }
+
+  @Test
+  void oneDevicesWordPausesNothingElseAndCanStillBeEnded() {
+    settle("device-1");
+    people.take(ring, RingChange.of(ring).revoke("cy"));
+    startWithEmptyJournal();
+
+    assertThat(settle("device-2").state()).isEqualTo(PauseView.PAUSING);
+    resume("ada");
+    assertThat(relay.book().inForce()).isEmpty();
+    resume("bo");
+    assertThat(settle().state()).isEqualTo(PauseView.RESUMED);
+  }
+
+  @Test
+  void aDeviceThatMissedTheEndGetsOneFromThePeopleOfToday() {
+    settle("device-1", "device-2", "device-3");
+    FakeDevice away = devices.remove("device-3");
+    resume("ada", "bo");
+    people.take(ring, RingChange.of(ring).revoke("bo"));
+    devices.put("device-3", away);
+
+    assertThat(settle().state()).isEqualTo(PauseView.RESUMING);
+    assertThat(settle().resumedBy()).containsExactly("ada");
+    resume("cy");
+    assertThat(settle().state()).isEqualTo(PauseView.RESUMED);
+  }
+
+  @Test
+  void oneCardCannotFillTheJournal() {
+    PauseDecisions decide = new PauseDecisions(relay);
+    assertThatThrownBy(
+            () ->
+                IntStream.range(0, SignedPause.MAX_PER_CARD)
+                    .forEach(i -> store(decide.pause("cy", pauses.ofKey("cy").text()))))
+        .hasMessageStartingWith("quota:pauses");
+    assertThatThrownBy(
+            () ->
+                IntStream.range(0, 9)
+                    .forEach(
+                        i ->
+                            store(
+                                decide.resume(
+                                    "cy",
+                                    pauses.resume(
+                                        "cy", pause, List.of("%064x".formatted(i)), List.of())))))
+        .hasMessageStartingWith("quota:pauses");
+
+    resume("ada");
+    assertThat(relay.book().entry(pause).isResumed()).isTrue();
+  }
+}
