@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # The life of a local ring whose admin key is Ed25519, and locked. People approve each change after its command has exited.
 # After each step openssl and PyJWT verify the new records, and main signs under its first public key.
-steps=(ring rsa-key console devices restore admin-key failover)
+steps=(ring rsa-key console pause devices restore admin-key failover)
 people=$work/people
 approvers='ada bo'
 
