@@ -34,6 +34,7 @@ import io.countersign.coordinator.internal.node.SecureChannel;
 import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.internal.notice.QueuedListener;
+import io.countersign.coordinator.internal.pause.PauseBoard;
 import io.countersign.coordinator.internal.pause.PauseRelay;
 import io.countersign.coordinator.internal.request.RecordOrder;
 import io.countersign.coordinator.internal.request.RequestCore;
@@ -174,6 +175,9 @@ final class Wiring {
             context.getSystem().dispatchers().lookup(DispatcherSelector.fromConfig(COMBINING)));
     AttemptWindow window = new AttemptWindow(limits.attemptsAtOnce());
     FairLimiter attempts = new FairLimiter(window);
+    // Pauses have a queue of their own, which no requester can fill.
+    ApprovalListener ofPauses = new QueuedListener(listener);
+    PauseBoard.get(context.getSystem()).listen(one -> ofPauses.pauseChanged(ring.snapshot(), one));
     this.parts =
         new RequestServices(
             new RequestCore(setup.ring(), limits),

@@ -19,6 +19,7 @@ import io.countersign.coordinator.internal.ca.AuthoritySurvey;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.health.DatabaseWatch;
+import io.countersign.coordinator.internal.pause.PauseBoard;
 import io.countersign.coordinator.internal.request.OversightViews;
 import io.countersign.coordinator.internal.retention.ArchiveWatch;
 import io.countersign.coordinator.internal.retention.ArchivingView;
@@ -128,6 +129,7 @@ final class FactFinder {
                     OversightViews.of(requests.join(), ring, requester),
                     unread))
         .thenCombine(authorities, (facts, found) -> facts.with(found, issuers))
+        .thenApply(facts -> facts.withPauses(PauseBoard.get(asker.system()).views()))
         .thenCombine(receipts, (facts, texts) -> facts.with(CopyReceipts.NONE.with(ring, texts)));
   }
 
