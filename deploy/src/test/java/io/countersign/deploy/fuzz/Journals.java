@@ -7,6 +7,7 @@ import io.countersign.coordinator.http.BodyParts;
 import io.countersign.coordinator.internal.delegation.DelegationParts;
 import io.countersign.coordinator.internal.event.EventSerializer;
 import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.pause.PauseParts;
 import io.countersign.coordinator.internal.token.TokenParts;
 import io.countersign.coordinator.journal.JournalParts;
 import io.countersign.coordinator.journal.internal.OfflineActorSystem;
@@ -41,6 +42,7 @@ final class Journals {
     try (OfflineActorSystem system = new OfflineActorSystem()) {
       parts.put("journal-event", events(new EventSerializer(system.get())));
       parts.put("token-event", TokenParts.events(system.get()));
+      parts.put("pause-event", PauseParts.events(system.get()));
       parts.put("delegation-event", DelegationParts.events(system.get()));
     }
     parts.putAll(MarkParts.parts());

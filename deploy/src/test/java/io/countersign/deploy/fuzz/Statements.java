@@ -19,6 +19,9 @@ import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.MandateEnd;
 import io.countersign.protocol.guard.SatelliteOrder;
 import io.countersign.protocol.guard.SatelliteReceipt;
+import io.countersign.protocol.internal.pause.Pause;
+import io.countersign.protocol.internal.pause.PauseReceipt;
+import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.offline.ReleaseParts;
 import io.countersign.protocol.testing.TestDelegation;
@@ -42,6 +45,7 @@ final class Statements {
 
   static Map<String, Entry> parts() {
     Map<String, Entry> parts = new HashMap<>(delegations());
+    parts.putAll(pauses());
     TestMandates mandates = new TestMandates(Scene.MEMORY, Scene.NOW);
     Mandate grant = mandates.grant(5);
     parts.put("batch", mandate(mandates, Batch.PURPOSE, mandates.batch("a", "b")));
@@ -89,6 +93,23 @@ final class Statements {
             new SatelliteReceipt(
                 1, satellite.name(), DEVICE, HASH, SatelliteReceipt.DONE, true, 1, 2, 2)));
     return parts;
+  }
+
+  private static Map<String, Entry> pauses() {
+    return Map.of(
+        "pause",
+        Part.stored(
+            Pause.class,
+            Pause::describe,
+            new Pause(1, HASH, "ada", false, Pause.KEY, "main", "stolen", 1, HASH.substring(32))),
+        "pause-resume",
+        Part.stored(
+            Resume.class,
+            resume -> {},
+            new Resume(1, HASH, "ada", List.of(HASH), List.of(HASH), List.of(), 1)),
+        "pause-receipt",
+        Part.stored(
+            PauseReceipt.class, receipt -> {}, new PauseReceipt(1, HASH, DEVICE, HASH, false)));
   }
 
   private static Part mandate(TestMandates mandates, String purpose, Mandate good) {

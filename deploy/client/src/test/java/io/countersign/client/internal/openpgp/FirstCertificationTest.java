@@ -5,20 +5,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.LocalSigner;
 import io.countersign.client.internal.SigningKey;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.FirstCertification;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
+import io.countersign.protocol.internal.pause.Repair;
+import io.countersign.protocol.testing.Ed25519Ring;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
 import java.time.Instant;
+import java.util.List;
+import org.bouncycastle.bcpg.PublicKeyPacket;
+import org.bouncycastle.bcpg.sig.RevocationReason;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
+import org.bouncycastle.openpgp.PGPSignature;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Holds the devices' own encoding of a first certification against Bouncy Castle's. */
+/**
+ * Holds the devices' own encoding of a first certification and of a revocation against Bouncy
+ * Castle's.
+ */
 class FirstCertificationTest {
   private static final TestRing MADE = TestRing.of(2, 3);
   private static final SigningKey RSA =
@@ -56,6 +67,40 @@ class FirstCertificationTest {
     assertThat(isKeySignature(name, LocalSigner.MAIN.key())).isTrue();
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"RSASSA_PKCS1_V1_5_SHA256", "ED25519"})
+  void onlyARevocationPassesAPause(SignatureAlgorithm algorithm) throws IOException {
+    boolean rsa = algorithm != SignatureAlgorithm.ED25519;
+    Ring ring = rsa ? MADE.ring() : Ed25519Ring.open(new Ed25519Ring(MADE).first(5));
+    PublicKeyPacket own = OpenPgpKey.of(SigningKey.of(ring, ring.swa())).packet();
+    PublicKeyPacket subkey = OpenPgpKey.of(RSA).packet();
+    for (int type :
+        List.of(
+            PGPSignature.KEY_REVOCATION,
+            PGPSignature.SUBKEY_REVOCATION,
+            PGPSignature.SUBKEY_BINDING)) {
+      byte[] over =
+          type == PGPSignature.KEY_REVOCATION
+              ? KeySignature.over(own)
+              : KeySignature.over(own, rsa ? subkey : own);
+      ToBeSigned bytes =
+          new KeySignature(
+                  type,
+                  own,
+                  algorithm,
+                  RSA.created(),
+                  over,
+                  List.of(new RevocationReason(false, (byte) 2, "")))
+              .toBeSigned("revoke");
+      SigningRequest request =
+          request("swa", bytes.name(), bytes).withSubject(bytes.subject().orElse(null));
+
+      assertThat(Repair.of(ring, request, bytes.content().orElseThrow()))
+          .isEqualTo(type == PGPSignature.SUBKEY_BINDING ? Repair.NONE : Repair.REVOCATION);
+      assertThat(Repair.of(ring, request, Octets.of(new byte[64]))).isEqualTo(Repair.NONE);
+    }
+  }
+
   private static boolean isKeySignature(String name, SigningKey key) {
     ToBeSigned bytes =
         new KeyCertification(key, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, USER).toBeSigned();
@@ -69,9 +114,13 @@ class FirstCertificationTest {
   }
 
   private static SigningRequest request(String name, ToBeSigned bytes) {
+    return request("main", name, bytes);
+  }
+
+  private static SigningRequest request(String key, String name, ToBeSigned bytes) {
     return new SigningRequest(
         1,
-        "main",
+        key,
         bytes.purpose(),
         bytes.algorithm().label(),
         "any",
