@@ -24,7 +24,7 @@ names_node() { mentions "$1" "$nodes/$2/" || mentions "$1" "/nodes/$2/" || menti
 
 # hide_nodes UNIT SETTINGS: all but its own, and those whose files its settings name. Records stay, for heartbeat sources.
 hide_nodes() {
-  hide "$1" "$nodes/joining" "$nodes"/rings/.*.ceremony "$nodes"/rings/.*.restoring "$nodes"/rings/*/*.old
+  hide "$1" "$nodes/joining" "$nodes/.ssh" "$nodes"/*.backups "$nodes"/rings/.*.ceremony "$nodes"/rings/.*.restoring "$nodes"/rings/*/*.old
   for other in "$nodes"/*; do
     if [ -f "$other/node.conf" ] && [ "$(realpath "$other/node.conf")" != "$(realpath -m "$2")" ] && ! names_node "$2" "${other##*/}"; then
       for folder in keys shares guard held console service journal log; do hide "$1" "$other/$folder"; done
@@ -41,6 +41,15 @@ for own in "$nodes"/*; do
     hide_nodes "countersign@${own##*/}" "$own/node.conf"
   fi
 done
+# A backup holds the passphrase of the shares, so its unit gets the credentials that root gave to the nodes.
+mkdir -p "$output/countersign-backup@.service.d"
+{
+  echo '[Service]'
+  for enabled in /etc/systemd/system/multi-user.target.wants/countersign@*.service; do
+    node=$(basename "${enabled##*@}" .service)
+    grep -hsE '^[[:space:]]*LoadCredential(Encrypted)?=.' "/etc/systemd/system/countersign@$node.service.d"/*.conf | sed "s/%i/$node/g"
+  done
+} >"$output/countersign-backup@.service.d/credentials.conf"
 for server in acme ca timestamp; do
   unit=countersign-serve@$server
   options=/etc/default/countersign-$server

@@ -2,6 +2,7 @@ package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.custody.ContinuityKeys;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.HashMap;
 import java.util.List;
@@ -58,8 +59,19 @@ record Continuity(Map<Holding, Octets> keys) {
     return now.policy.custody().restores().stream()
         .skip(custody.restores().size())
         .filter(restore -> restore.party().equals(holding.device()))
-        .flatMap(restore -> custody.copy(restore.copy()).stream())
+        .allMatch(restore -> bringsPresentShare(restore, before, was));
+  }
+
+  private static boolean bringsPresentShare(
+      Custody.Restore restore, RingView ring, Ring.KeySet key) {
+    return ring.policy.custody().copy(restore.copy()).stream()
         .filter(copy -> !HotStandbys.isHot(copy))
-        .allMatch(copy -> copy.keyIds().containsAll(was.record().families().values()));
+        .allMatch(
+            copy ->
+                RenewingBackups.renews(copy)
+                    ? restore
+                        .id()
+                        .startsWith(RenewingBackups.restorePrefix(new Ring(ring), restore.party()))
+                    : copy.keyIds().containsAll(key.record().families().values()));
   }
 }

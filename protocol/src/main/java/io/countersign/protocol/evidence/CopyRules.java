@@ -7,6 +7,8 @@ import io.countersign.protocol.evidence.Custody.Copy;
 import io.countersign.protocol.evidence.Custody.Custodian;
 import io.countersign.protocol.evidence.Custody.Restore;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -47,13 +49,15 @@ final class CopyRules {
   private static void checkCopy(RingView ring, Copy copy) {
     requireParty(ring, copy.party());
     require(
-        List.of(Copy.BACKUP, Copy.STANDBY, Copy.HOT_STANDBY).contains(copy.kind()),
+        List.of(Copy.BACKUP, Copy.STANDBY, Copy.HOT_STANDBY, RenewingBackups.KIND)
+            .contains(copy.kind()),
         "a copy is a backup or a standby, got '" + Name.printable(copy.kind()) + "'");
     int count = copy.custodians().size();
     require(
         count <= MAX_CUSTODIANS,
         "a copy has at most %d custodians, got %d".formatted(MAX_CUSTODIANS, count));
-    int least = copy.kind().equals(Copy.BACKUP) ? KeyRecord.MIN_QUORUM : 1;
+    int least =
+        copy.kind().equals(Copy.BACKUP) || RenewingBackups.renews(copy) ? KeyRecord.MIN_QUORUM : 1;
     require(
         copy.need() >= least && copy.need() <= count,
         "a %s must need at least %d custodians and no more than it has, got %d of %d"
@@ -67,6 +71,17 @@ final class CopyRules {
       return;
     }
     require(copy.enrolment().isEmpty(), "only a hot standby has an enrolment");
+    if (RenewingBackups.renews(copy)) {
+      require(
+          Feature.RENEWING_BACKUPS.in(ring.formatVersion),
+          "a renewing backup needs a record of version 6");
+      require(
+          copy.id().startsWith(RenewingBackups.ID_PREFIX)
+              && copy.keyIds().isEmpty()
+              && copy.locks().isEmpty(),
+          "a renewing backup has an id that starts with auto-, and names no sharing or lock");
+      return;
+    }
     require(
         copy.keyIds().stream()
             .sorted()

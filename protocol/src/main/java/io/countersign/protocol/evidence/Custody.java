@@ -100,7 +100,7 @@ public record Custody(
   /**
    * A copy of one party's content, encrypted to custodians.
    *
-   * @param kind {@link #BACKUP}, {@link #STANDBY} or {@link #HOT_STANDBY}
+   * @param kind {@link #BACKUP}, {@link #STANDBY}, {@link #HOT_STANDBY} or {@code renewing-backup}
    * @param need the number of custodians who open it
    * @param keyIds the sharings that the party held then, as {@link KeyEpochs#keyIds}
    * @param locks the locks of those shares, which the copy keeps when cards change

@@ -63,6 +63,10 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
         .receipts()
         .flatMap(known -> BackupFindings.unconfirmed(ring, known))
         .ifPresent(findings::add);
+    facts
+        .receipts()
+        .map(known -> RenewalFindings.of(ring, known, facts.now()))
+        .ifPresent(findings::addAll);
 
     UpgradeFindings.of(ring).ifPresent(findings::add);
     findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));

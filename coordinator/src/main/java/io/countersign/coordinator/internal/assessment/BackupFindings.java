@@ -24,6 +24,8 @@ import java.util.stream.Stream;
  * Finds the backups and standbys that must be made again. One visit of the custodians cures all.
  */
 final class BackupFindings {
+  private static final String RENEW = "--renew";
+
   private final Ring ring;
   private final Optional<Shares> shares;
 
@@ -51,7 +53,7 @@ final class BackupFindings {
   static Optional<Finding> unconfirmed(Ring ring, CopyReceipts receipts) {
     List<CopyState> copies =
         CopyState.best(ring).stream()
-            .filter(CopyState::restorable)
+            .filter(copy -> copy.restorable() && !copy.renews())
             .filter(receipts::lacks)
             .toList();
     if (copies.isEmpty()) {
@@ -86,13 +88,15 @@ final class BackupFindings {
         note(
             copy.party(),
             copy.kind() + " of %s: " + copy.byCards().text().replace("%", "%%"),
-            options(copy));
+            inModeOf(copy, options(copy)));
         state = copy.restorable() ? state : State.NEEDS_STEP;
       }
     }
     for (Ring.Party device : ring.inForce(Role.DEVICE)) {
       if (!later.contains(device.name()) && hasJoinedWithoutCopy(device.name())) {
-        model().ifPresent(like -> note(device.name(), "no backup of %s", custodians(like)));
+        model()
+            .ifPresent(
+                like -> note(device.name(), "no backup of %s", inModeOf(like, custodians(like))));
       }
     }
     if (problems.isEmpty()) {
@@ -103,6 +107,10 @@ final class BackupFindings {
             .map(one -> one.getKey().formatted(Wording.list(one.getValue())))
             .collect(Collectors.joining("; "));
     return List.of(new Finding(FindingCause.BACKUP_DUE, "backups", state, text, cure()));
+  }
+
+  private static List<String> inModeOf(CopyState like, List<String> options) {
+    return like.renews() ? Stream.concat(options.stream(), Stream.of(RENEW)).toList() : options;
   }
 
   private void note(String party, String problem, List<String> options) {
@@ -129,7 +137,11 @@ final class BackupFindings {
         (options, names) ->
             steps.add(Cures.run("backup", names, options.toArray(String[]::new)).administered()));
     if (!Cures.isLocal(ring)) {
-      parties.forEach(party -> steps.add(seal(ring, party)));
+      renewals.entrySet().stream()
+          .filter(one -> !one.getKey().contains(RENEW))
+          .flatMap(one -> one.getValue().stream())
+          .distinct()
+          .forEach(party -> steps.add(seal(ring, party)));
     }
     return steps;
   }

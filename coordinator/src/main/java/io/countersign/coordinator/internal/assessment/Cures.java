@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.assessment;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.record.RingSites;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -79,7 +80,8 @@ public final class Cures {
     List<Step> steps = new ArrayList<>(List.of(start(ring, node), examine(ring, node)));
     boolean saved =
         ring.policy().custody().copiesOf(node).stream()
-            .anyMatch(copy -> copy.kind().equals(Custody.Copy.BACKUP));
+            .anyMatch(
+                copy -> copy.kind().equals(Custody.Copy.BACKUP) || RenewingBackups.renews(copy));
     if (saved) {
       String condition = IF_LOST + ", and a copy of it exists";
       steps.add(

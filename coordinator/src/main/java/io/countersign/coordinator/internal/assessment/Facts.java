@@ -50,7 +50,8 @@ public record Facts(
 
   /** Returns the state of each listed copy, by its receipts too. */
   public List<CopyState> copies() {
-    return CopyState.all(ring).stream().map(receipts.orElse(CopyReceipts.NONE)::judge).toList();
+    CopyReceipts known = receipts.orElse(CopyReceipts.NONE);
+    return CopyState.all(ring).stream().map(copy -> known.judge(ring, copy)).toList();
   }
 
   /**

@@ -6,7 +6,7 @@ import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.access.Roster;
-import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.internal.node.DeviceCondition;
 import io.countersign.protocol.thresholdrsa.SigningMode;
@@ -261,7 +261,7 @@ final class Shares {
   /** Returns true if a listed copy has a device's present share of a key, in a form that opens. */
   boolean isInCopy(Ring.KeySet key, String device) {
     return ring.policy().custody().copiesOf(device).stream()
-        .filter(copy -> !HotStandbys.isHot(copy) || of(key, device) != Share.LOCK_LOST)
+        .filter(copy -> !RenewingBackups.follows(copy) || of(key, device) != Share.LOCK_LOST)
         .filter(copy -> !CopyState.of(ring, copy).state().equals(CopyState.STALE))
         .anyMatch(copy -> CopyState.usableKeys(ring, copy).contains(key));
   }

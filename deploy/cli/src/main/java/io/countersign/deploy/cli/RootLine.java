@@ -57,7 +57,7 @@ final class RootLine {
   private static final Set<String> INSTALLING = Set.of("node install", "backup restore", "restore");
   private static final Pattern KEPT =
       Pattern.compile(
-          "--(home|conf|builds|to-file|to-credential|socket|console-.*|tls-.*|database-ca.*)");
+          "--(home|conf|via|builds|to-file|to-credential|socket|console-.*|tls-.*|database-ca.*)");
   private static final Pattern WRITTEN =
       Pattern.compile("--(.*out(put)?(-dir)?|card|store-only|into|to|plot|mirror|certificates)");
   private static final Pattern SECRET =

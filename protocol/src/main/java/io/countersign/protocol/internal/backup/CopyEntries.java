@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -63,8 +64,44 @@ public final class CopyEntries {
         .orElse(drafted);
   }
 
+  /** Drafts a renewing backup, or returns the node's present one if that has these custodians. */
+  public static Custody.Copy renewing(
+      Ring ring, String node, int need, List<Custody.Custodian> custodians) {
+    Enc all =
+        new Enc()
+            .text("countersign/renewing-backup")
+            .text(Long.toString(ring.sequence()))
+            .text(node)
+            .number(need);
+    custodians.forEach(one -> all.text(one.name()).text(one.agreement()));
+    String id = RenewingBackups.ID_PREFIX + all.sha256().hex().substring(0, ID_DIGITS);
+    return RenewingBackups.of(ring, node)
+        .filter(one -> one.need() == need && one.custodians().equals(custodians))
+        .orElseGet(
+            () -> new Custody.Copy(id, node, RenewingBackups.KIND, need, custodians, List.of()));
+  }
+
+  /**
+   * Returns the tag that a receipt appends to the fingerprint of a renewing backup's file. The tag
+   * changes with the node's keys, shares, locks, custodians and restores.
+   */
+  public static String contentTag(Ring sealedAt, Custody.Copy copy) {
+    return "/"
+        + sealedAt(sealedAt, copy).id()
+        + "/"
+        + HotStandbys.restores(sealedAt, copy.party()).size();
+  }
+
   /** Returns what a file of a copy holds if it is sealed at this record, as a cold copy's entry. */
   public static Custody.Copy sealedAt(Ring ring, Custody.Copy copy) {
+    if (RenewingBackups.renews(copy)) {
+      return draft(
+          ring,
+          ring.party(copy.party()).orElseThrow(),
+          Custody.Copy.BACKUP,
+          copy.need(),
+          copy.custodians().stream().filter(one -> !CopyState.hasLeft(ring, one)).toList());
+    }
     return HotStandbys.isHot(copy)
         ? draft(
             ring,

@@ -19,7 +19,8 @@ import java.util.Optional;
  * @param signer the copy's party, or a requester that may propose records
  * @param record the number of the signer's last record
  * @param time epoch seconds
- * @param file the file's fingerprint; empty to withdraw the earlier receipts of the copy
+ * @param file the file's fingerprint, for a renewing backup with its {@link
+ *     CopyEntries#contentTag}; empty to withdraw the earlier receipts of the copy
  */
 public record CopyReceipt(
     int v, String ring, String copy, String signer, long record, long time, String file) {

@@ -3,11 +3,14 @@ package io.countersign.protocol.internal.backup;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
 
@@ -79,6 +82,40 @@ public final class CopyReceipts {
             .max(AGE)
             .filter(one -> !one.says.file().isEmpty())
             .isEmpty();
+  }
+
+  /** Returns the time at which a renewing backup's file was last confirmed, whatever it holds. */
+  public Optional<Instant> lastRenewed(Custody.Copy copy) {
+    return latest(copy, "");
+  }
+
+  /** As {@link #lastRenewed}, for a file with the node's present content. */
+  public Optional<Instant> current(Ring ring, Custody.Copy copy) {
+    return latest(copy, CopyEntries.contentTag(ring, copy));
+  }
+
+  private Optional<Instant> latest(Custody.Copy copy, String tag) {
+    return all.stream()
+        .map(Signed::says)
+        .filter(
+            one ->
+                one.copy().equals(copy.id()) && !one.file().isEmpty() && one.file().endsWith(tag))
+        .filter(one -> one.time() >= 0 && one.time() <= Instant.MAX.getEpochSecond())
+        .map(one -> Instant.ofEpochSecond(one.time()))
+        .max(Comparator.naturalOrder());
+  }
+
+  /** As {@link #judge(CopyState)}, and a renewing backup needs a file with the present content. */
+  public CopyState judge(Ring ring, CopyState copy) {
+    return copy.restorable()
+            && ring.policy()
+                .custody()
+                .copy(copy.id())
+                .filter(RenewingBackups::renews)
+                .filter(one -> current(ring, one).isEmpty())
+                .isPresent()
+        ? copy.with(CopyState.UNCONFIRMED, "no receipt says that a current file has left its host")
+        : judge(copy);
   }
 
   /** Returns the state to show, which is current only if a file exists and can be opened. */

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.unlock.Keepers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,6 +48,13 @@ public record CopyState(
     return current() && custodians.size() - formerCards.size() >= need;
   }
 
+  /**
+   * Returns true for a backup that its node renews. Only receipts tell whether a file is current.
+   */
+  public boolean renews() {
+    return id.startsWith(RenewingBackups.ID_PREFIX);
+  }
+
   /** Returns true if a new copy would be no better. */
   public boolean whole() {
     return current() && formerCards.isEmpty();
@@ -68,8 +76,11 @@ public record CopyState(
   }
 
   private String cardsLeft() {
-    return "sealed to a former card of %s: only %d of its cards are in force"
-        .formatted(String.join(", ", formerCards), custodians.size() - formerCards.size());
+    return "%s a former card of %s: only %d of its cards are in force"
+        .formatted(
+            renews() ? "approved for" : "sealed to",
+            String.join(", ", formerCards),
+            custodians.size() - formerCards.size());
   }
 
   /** Returns the state with its reason. */
@@ -125,6 +136,11 @@ public record CopyState(
       reason = party.name() + " is revoked";
     } else if (HotStandbys.isHot(copy)) {
       reason = "only 'countersign doctor' on its machine can confirm that";
+    } else if (RenewingBackups.renews(copy)) {
+      if (!RenewingBackups.of(ring, copy.party()).equals(Optional.of(copy))) {
+        state = STALE;
+        reason = "the backup of " + party.name() + " is now renewed for other custodians";
+      }
     } else if (Stream.concat(Stream.of(party.tls()), party.formerTls().stream())
         .noneMatch(tls -> CopyEntries.id(copy, party, tls).equals(copy.id()))) {
       state = STALE;
@@ -138,7 +154,7 @@ public record CopyState(
     return new CopyState(
         copy.id(),
         copy.party(),
-        copy.kind(),
+        RenewingBackups.renews(copy) ? Custody.Copy.BACKUP : copy.kind(),
         copy.need(),
         copy.custodians().stream().map(Custody.Custodian::name).toList(),
         state,
@@ -162,7 +178,7 @@ public record CopyState(
   }
 
   /** The record knows nothing of the cards of custodians who are not approvers. */
-  private static boolean hasLeft(Ring ring, Custody.Custodian custodian) {
+  static boolean hasLeft(Ring ring, Custody.Custodian custodian) {
     return ring.agent(custodian.name()).filter(ring::revokes).isPresent()
         || ring.policy()
             .person(custodian.name())
@@ -176,7 +192,7 @@ public record CopyState(
     return ring.keysOf(copy.party()).stream()
         .filter(
             key ->
-                HotStandbys.isHot(copy)
+                RenewingBackups.follows(copy)
                     || copy.keyIds().containsAll(key.record().families().values()))
         .filter(key -> lockedOut(ring, copy, key.name()).isEmpty())
         .toList();

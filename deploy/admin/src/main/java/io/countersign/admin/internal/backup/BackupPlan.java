@@ -9,6 +9,8 @@ import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,13 +31,15 @@ import java.util.stream.Stream;
  * @param need how many custodians can open a copy; empty for a majority
  * @param standby the enrolment file of a standby machine's card
  * @param hot true if that standby is to follow its device
+ * @param renew true if the nodes are to renew their backups by themselves
  */
 public record BackupPlan(
     List<String> names,
     List<String> custodians,
     Optional<Integer> need,
     Optional<Path> standby,
-    boolean hot) {
+    boolean hot,
+    boolean renew) {
   /** The check that an enrolment file, whose card the record does not know, is from its maker. */
   @FunctionalInterface
   public interface WordsCheck {
@@ -51,7 +55,19 @@ public record BackupPlan(
     this(names, custodians, need, standby, /* hot= */ false);
   }
 
+  public BackupPlan(
+      List<String> names,
+      List<String> custodians,
+      Optional<Integer> need,
+      Optional<Path> standby,
+      boolean hot) {
+    this(names, custodians, need, standby, hot, /* renew= */ false);
+  }
+
   public BackupPlan {
+    if (renew && standby.isPresent()) {
+      throw mistake("--renew goes with custodians: a standby follows its device with --hot");
+    }
     if (hot && (standby.isEmpty() || names.size() != 1)) {
       throw mistake("--hot goes with one device and --standby");
     }
@@ -66,6 +82,11 @@ public record BackupPlan(
 
   /** Drafts the record's entries. */
   public List<Custody.Copy> copies(Ring ring, WordsCheck words) throws IOException {
+    if (renew && !Feature.RENEWING_BACKUPS.in(ring.formatVersion())) {
+      throw new AdminException(
+          Reason.REFUSED,
+          "--renew needs record version 6: first run 'countersign ring upgrade --record-version 6'");
+    }
     List<Ring.Party> parties =
         names.isEmpty()
             ? ring.parties().stream()
@@ -104,24 +125,43 @@ public record BackupPlan(
       throw mistake("--custodians names one card twice");
     }
     return parties.stream()
-        .map(party -> CopyEntries.draft(ring, party, Custody.Copy.BACKUP, needed, chosen))
+        .map(party -> draft(ring, party, Custody.Copy.BACKUP, needed, chosen))
         .toList();
+  }
+
+  /**
+   * Drafts one entry. A requester or crypto service never renews: no refresh outdates their files,
+   * and an older file may have keys that a service has lost.
+   */
+  private Custody.Copy draft(
+      Ring ring, Ring.Party party, String kind, int needed, List<Custody.Custodian> chosen) {
+    boolean asked =
+        renew
+            && kind.equals(Custody.Copy.BACKUP)
+            && party.role() != Role.REQUESTER
+            && party.role() != Role.SERVICE;
+    return asked || kind.equals(RenewingBackups.KIND)
+        ? CopyEntries.renewing(ring, party.name(), needed, chosen)
+        : CopyEntries.draft(ring, party, kind, needed, chosen);
   }
 
   /**
    * Repeats a party's last backup and last standby. A person of the ring gets their present card.
    */
-  private static Stream<Custody.Copy> renewed(Ring ring, Ring.Party party) {
+  private Stream<Custody.Copy> renewed(Ring ring, Ring.Party party) {
     Map<String, Custody.Copy> last = new LinkedHashMap<>();
     ring.policy().custody().copiesOf(party.name()).forEach(copy -> last.put(copy.kind(), copy));
     last.remove(Custody.Copy.HOT_STANDBY);
+    if (last.containsKey(RenewingBackups.KIND)) {
+      last.remove(Custody.Copy.BACKUP);
+    }
     if (last.isEmpty()) {
       throw mistake(party.name() + " has no copy to renew: give --custodians or --standby");
     }
     return last.values().stream()
         .map(
             copy ->
-                CopyEntries.draft(
+                draft(
                     ring,
                     party,
                     copy.kind(),
@@ -139,7 +179,7 @@ public record BackupPlan(
     }
     if (Name.isValid(given) && !Files.exists(Path.of(given))) {
       return ring.policy().custody().copies().stream()
-          .filter(copy -> copy.kind().equals(Custody.Copy.BACKUP))
+          .filter(copy -> copy.kind().equals(Custody.Copy.BACKUP) || RenewingBackups.renews(copy))
           .flatMap(copy -> copy.custodians().stream())
           .filter(known -> known.name().equals(given))
           .reduce((earlier, later) -> later)

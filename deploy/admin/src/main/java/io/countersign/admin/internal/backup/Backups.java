@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
 import java.io.IOException;
@@ -63,6 +64,7 @@ public final class Backups {
           .laterSteps()
           .neededOnlyIf(
               copies.stream()
+                  .filter(copy -> !RenewingBackups.renews(copy))
                   .anyMatch(
                       copy ->
                           Parties.isHere(folder, Parties.require(updater.ring(), copy.party()))));
@@ -88,7 +90,12 @@ public final class Backups {
       List<Sealer.Sealed> sealed,
       List<String> elsewhere)
       throws IOException, InterruptedException {
+    List<String> renewing =
+        copies.stream().filter(RenewingBackups::renews).map(Custody.Copy::party).toList();
     for (Custody.Copy copy : copies) {
+      if (RenewingBackups.renews(copy)) {
+        continue;
+      }
       Ring.Party party = updater.ring().party(copy.party()).orElseThrow();
       if (HotStandbys.isHot(copy)) {
         updater.progress(
@@ -114,10 +121,14 @@ public final class Backups {
       }
     }
     sealer.finish(sealed);
+    if (!renewing.isEmpty()) {
+      updater.progress(Renewal.advice(updater.ring(), renewing));
+      updater.report("renewing", renewing);
+    }
     Copies.nextRefresh(
             updater.ring(),
             copies.stream()
-                .filter(copy -> !HotStandbys.isHot(copy))
+                .filter(copy -> !RenewingBackups.follows(copy))
                 .map(Custody.Copy::party)
                 .toList())
         .ifPresent(updater::progress);
@@ -135,7 +146,8 @@ public final class Backups {
     CopyReceipts receipts = new ReceiptExchange(folder, ring).exchange(session.api());
     List<CopyState> views = new ArrayList<>();
     for (CopyState copy : CopyState.all(ring)) {
-      views.add(receipts.judge(StandbyReport.judge(folder, ServiceStore.judge(folder, copy))));
+      views.add(
+          receipts.judge(ring, StandbyReport.judge(folder, ServiceStore.judge(folder, copy))));
     }
     return views;
   }

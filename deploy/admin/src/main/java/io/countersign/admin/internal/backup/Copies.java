@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyState;
@@ -39,13 +40,13 @@ public final class Copies {
         .min(Comparator.naturalOrder())
         .map(
             due ->
-                "the refresh that is scheduled for %s outdates these shares: repeat this command then, or daily from a timer"
+                "the refresh that is scheduled for %s outdates these shares: repeat this command then, or daily from a timer, or add --renew"
                     .formatted(due));
   }
 
   /**
-   * Returns the record's entry for a verified backup. For a hot standby, it is that of a cold one
-   * with the file's shares.
+   * Returns the record's entry for a verified backup. For a hot standby or a renewing backup, it is
+   * that of a cold one with the file's shares.
    *
    * @param partial true to accept one that has the present shares of only some keys
    * @throws AdminException if it must not be restored
@@ -60,15 +61,32 @@ public final class Copies {
                 one ->
                     one.party().equals(header.party())
                         && one.need() == header.need()
-                        && one.custodians().equals(header.custodians()))
+                        && (RenewingBackups.renews(one)
+                            || one.custodians().equals(header.custodians())))
             .orElseThrow(
                 () ->
                     refused(
                         file,
                         "is not a copy that record %d lists: use a backup of 'countersign backup list'"
                             .formatted(ring.sequence())));
+    if (RenewingBackups.renews(copy)) {
+      return requireCurrent(ring, file, renewed(file, copy), partial);
+    }
     return requireCurrent(
         ring, file, HotStandbys.isHot(copy) ? held(ring, file, copy) : copy, partial);
+  }
+
+  private static Custody.Copy renewed(BackupFile file, Custody.Copy copy) {
+    Ring then = KnownRing.sealedAt(file);
+    return Optional.of(copy)
+        .filter(then.policy().custody().copies()::contains)
+        .map(listed -> CopyEntries.sealedAt(then, listed))
+        .filter(held -> held.custodians().equals(file.header().custodians()))
+        .orElseThrow(
+            () ->
+                refused(
+                    file,
+                    "is not encrypted to the custodians that its record lists: use another backup"));
   }
 
   private static Custody.Copy held(Ring ring, BackupFile file, Custody.Copy copy) {

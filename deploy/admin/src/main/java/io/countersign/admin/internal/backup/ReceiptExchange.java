@@ -1,5 +1,7 @@
 package io.countersign.admin.internal.backup;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.client.ClientException;
@@ -20,6 +22,8 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
+import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyReceipt;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.record.RingSites;
@@ -87,7 +91,11 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
     List<String> receipts = new ArrayList<>();
     for (BackupFile file : files) {
       String copy = file.header().copy();
-      if (!copy.startsWith(HotStandbys.ID_PREFIX)) {
+      if (copy.startsWith(RenewingBackups.ID_PREFIX)) {
+        if (!folder.nodeNames().contains(file.header().party())) {
+          sign(this::requester, copy, tagged(file)).ifPresent(receipts::add);
+        }
+      } else if (!copy.startsWith(HotStandbys.ID_PREFIX)) {
         Ring.Party party = ring.party(file.header().party()).orElseThrow();
         sign(() -> Parties.sources(folder, party), copy, file.fingerprint())
             .or(() -> sign(this::requester, copy, file.fingerprint()))
@@ -102,6 +110,40 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
     if (!receipts.isEmpty()) {
       deliver(receipts, listener);
     }
+  }
+
+  /**
+   * Signs and delivers a node's receipt for a file that it has read back from another host.
+   *
+   * @throws AdminException if no coordinator takes the receipt
+   */
+  void confirmRenewed(BackupFile file) throws IOException, InterruptedException {
+    Ring.Party node = Parties.require(ring, file.header().party());
+    List<String> receipt;
+    try (NodeKeys keys = NodeKeys.open(Parties.sources(folder, node), Clock.systemUTC())) {
+      receipt =
+          List.of(
+              CopyReceipt.sign(
+                  ring,
+                  file.header().copy(),
+                  tagged(file),
+                  node.name(),
+                  keys.identity(),
+                  Instant.now()));
+    }
+    CopyReceipts unused = keep(receipt);
+    Optional<String> failure = send(receipt, coordinators());
+    if (failure.isPresent()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "the file is in the store, but no coordinator took its receipt (%s): let this host reach the coordinator's API"
+              .formatted(failure.get()));
+    }
+  }
+
+  private String tagged(BackupFile file) {
+    Custody.Copy copy = ring.policy().custody().copy(file.header().copy()).orElseThrow();
+    return file.fingerprint() + CopyEntries.contentTag(KnownRing.sealedAt(file), copy);
   }
 
   /**

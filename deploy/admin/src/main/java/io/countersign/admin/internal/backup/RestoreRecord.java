@@ -17,6 +17,7 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.record.RecordName;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.io.IOException;
@@ -136,10 +137,20 @@ public final class RestoreRecord {
                 key -> ordered.contains(key) || ring.policy().custody().reshare(key).isPresent())
             .distinct()
             .toList();
+    List<String> renewing =
+        tickets.stream()
+            .map(Ticket::party)
+            .filter(node -> RenewingBackups.of(ring, node).isPresent())
+            .toList();
+    if (!renewing.isEmpty()) {
+      updater.progress(Renewal.advice(ring, renewing));
+    }
     if (!keys.isEmpty()) {
-      updater.progress(
-          "the refresh makes all backups of key %s stale: make new ones when it is done"
-              .formatted(String.join(", ", keys)));
+      if (renewing.isEmpty()) {
+        updater.progress(
+            "the refresh makes all backups of key %s stale: make new ones when it is done"
+                .formatted(String.join(", ", keys)));
+      }
       Follower.follow(updater, keys);
     }
   }

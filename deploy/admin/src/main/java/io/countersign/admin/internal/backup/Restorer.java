@@ -113,7 +113,7 @@ final class Restorer {
       for (BackupFile file : files) {
         Ring.Party party = party(file);
         Path staged = folder.stagedRestore(party.name());
-        Ticket ticket = Ticket.fresh(file.header());
+        Ticket ticket = Ticket.of(file);
         PrivateFiles.create(staged.resolve(Ticket.FILE), ticket.text() + "\n");
         prepare(Parties.config(staged, party), party, ticket);
         if (party.role() == Role.SERVICE) {

@@ -19,6 +19,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyReceipt;
 import io.countersign.protocol.internal.backup.CopyState;
@@ -63,6 +64,11 @@ public final class Sealer {
    */
   public record Sealed(
       String party, String copy, String file, String fingerprint, String fileFingerprint) {}
+
+  /** Chooses the name of a file. */
+  interface Naming {
+    String of(BackupHeader header, String kind);
+  }
 
   /** Creates the output directory, so that a mistake shows before anybody approves. */
   public Sealer(RingFolder folder, Path output, Listener listener) throws IOException {
@@ -147,8 +153,12 @@ public final class Sealer {
    * @param id the copy, or empty for the party's latest
    */
   Sealed seal(Ring.Party party, String id) throws IOException {
+    return seal(party, id, Sealer::usualName);
+  }
+
+  Sealed seal(Ring.Party party, String id, Naming naming) throws IOException {
     for (int tries = 0; tries < TRIES; tries++) {
-      Optional<Sealed> sealed = trySealing(party, id);
+      Optional<Sealed> sealed = trySealing(party, id, naming);
       if (sealed.isPresent()) {
         return sealed.get();
       }
@@ -164,12 +174,15 @@ public final class Sealer {
    * Returns empty if a record arrived meanwhile, which may have changed the shares, or if the log
    * was being archived.
    */
-  private Optional<Sealed> trySealing(Ring.Party party, String id) throws IOException {
+  private Optional<Sealed> trySealing(Ring.Party party, String id, Naming naming)
+      throws IOException {
     NodeKeys.Sources sources = Parties.sources(folder, party);
     try (NodeKeys keys = NodeKeys.open(sources, clock)) {
       Ring ring = keys.ring();
       Custody.Copy copy = copy(ring, party.name(), id);
       boolean hot = HotStandbys.isHot(copy);
+      boolean renews = RenewingBackups.renews(copy);
+      Custody.Copy held = CopyEntries.sealedAt(ring, copy);
       if (HotStandbys.isSuperseded(
           ring, party.name(), Ticket.in(Parties.place(folder, party)).map(Ticket::id))) {
         throw new AdminException(
@@ -199,15 +212,14 @@ public final class Sealer {
       while (records.size() <= ring.sequence()) {
         records.add(keys.records().text(records.size()).orElseThrow());
       }
-      Path file =
-          output.resolve(party.name() + (hot ? "" : "-" + TIME.format(now)) + "." + copy.kind());
+      Path file = output.resolve(naming.of(header, renews ? held.kind() : copy.kind()));
       BackupFile written;
       try (StagedFile staged = StagedFile.beside(file)) {
         try (OutputStream out = Files.newOutputStream(staged.path())) {
           BackupFile.write(
               out,
               header,
-              copy.custodians(),
+              held.custodians(),
               records,
               keys.identity(),
               plain -> Archive.pack(plain, content, shares));
@@ -217,12 +229,14 @@ public final class Sealer {
           return Optional.empty();
         }
         shares.require(party.name(), ring.keysOf(party.name()));
-        shares.requireLocks(CopyEntries.sealedAt(ring, copy), ring.keysOf(party.name()));
+        shares.requireLocks(held, ring.keysOf(party.name()));
         written = BackupFile.read(staged.path());
         written.verify(ring);
         if (hot) {
           staged.replace();
           StandbyReport.feed(folder, copy.id()).expect();
+        } else if (renews) {
+          staged.create(); // Only a file that has left this host gets a receipt.
         } else {
           staged.create();
           receipts.add(
@@ -238,7 +252,7 @@ public final class Sealer {
                   file,
                   written.fingerprint(),
                   copy.need(),
-                  Copies.names(copy.custodians())));
+                  Copies.names(held.custodians())));
       return Optional.of(
           new Sealed(
               party.name(),
@@ -247,6 +261,18 @@ public final class Sealer {
               header.fingerprint(),
               written.fingerprint()));
     }
+  }
+
+  private static String usualName(BackupHeader header, String kind) {
+    return header.party()
+        + (kind.equals(Custody.Copy.HOT_STANDBY) ? "" : "-" + time(header))
+        + "."
+        + kind;
+  }
+
+  /** Returns a backup's time as its file's name has it. */
+  static String time(BackupHeader header) {
+    return TIME.format(Instant.ofEpochMilli(header.created()));
   }
 
   private PartyContent content(Ring.Party party, NodeKeys keys) throws IOException {
@@ -290,6 +316,12 @@ public final class Sealer {
           Reason.REFUSED,
           "copy %s is stale, because %s: run 'countersign backup %s' where a requester is"
               .formatted(copy.id(), view.reason(), party));
+    }
+    if (view.renews() && !view.restorable()) {
+      throw new AdminException(
+          Reason.REFUSED,
+          "copy %s is %s: run 'countersign backup %s --renew --custodians NAMES' where a requester is"
+              .formatted(copy.id(), view.byCards().text(), party));
     }
     return copy;
   }

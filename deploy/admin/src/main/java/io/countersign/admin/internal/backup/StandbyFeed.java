@@ -125,7 +125,7 @@ public final class StandbyFeed {
   }
 
   /** Records and shares are created or renamed into place, which changes their directory's time. */
-  private static List<Long> modified(List<Path> directories) {
+  static List<Long> modified(List<Path> directories) {
     return directories.stream().map(one -> one.toFile().lastModified()).toList();
   }
 }

@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The file in which a process that keeps a hot standby current leaves its problem, or nothing, for
- * {@code status} and {@code doctor}. The process holds a lock, so its death shows at once.
+ * The file in which a process that keeps a hot standby or renewing backups current leaves its
+ * problem, or nothing, for {@code status} and {@code doctor}. The process holds a lock, so its
+ * death shows at once.
  */
 public final class StandbyReport {
   /** The time without progress after which a process, or the file that it writes, is overdue. */
@@ -32,9 +33,15 @@ public final class StandbyReport {
 
   private final Path file;
   private final String command;
+  private final String success;
   private Optional<String> last = Optional.empty();
 
   private StandbyReport(RingFolder folder, String name, String command) {
+    this(folder, name, command, "the hot standby's copy is current");
+  }
+
+  private StandbyReport(RingFolder folder, String name, String command, String success) {
+    this.success = success;
     this.file = directory(folder).resolve(name);
     this.command = "'countersign backup " + command + "'";
   }
@@ -49,6 +56,11 @@ public final class StandbyReport {
 
   static StandbyReport watch(RingFolder folder, String copy) {
     return new StandbyReport(folder, copy + ".watch", "restore --when-down");
+  }
+
+  static StandbyReport renewal(RingFolder folder) {
+    return new StandbyReport(
+        folder, "renewal", "seal --follow", "the renewing backups are current");
   }
 
   /** Notes that the process should run on this machine. */
@@ -82,10 +94,16 @@ public final class StandbyReport {
     }
     PrivateFiles.replace(file, problem);
     last = Optional.of(problem);
-    listener.progress(problem.isEmpty() ? "the hot standby's copy is current" : problem);
+    listener.progress(problem.isEmpty() ? success : problem);
   }
 
-  private String problem() {
+  /** Returns the time of the last report. */
+  Instant time() throws IOException {
+    return Files.getLastModifiedTime(file).toInstant();
+  }
+
+  /** Returns the problem, or the empty string. */
+  String problem() {
     if (!Files.exists(file)) {
       return "";
     }
@@ -95,7 +113,7 @@ public final class StandbyReport {
         free.get().close();
         return command + " is not running on this machine: start it";
       }
-      return isOverdue(Files.getLastModifiedTime(file).toInstant())
+      return isOverdue(time())
           ? command + " hangs: check its directory, and restart it"
           : Files.readString(file);
     } catch (IOException e) {

@@ -6,6 +6,7 @@ import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,8 @@ import java.util.regex.Pattern;
 public record Ticket(String party, String copy, String id) {
   public static final String FILE = "restored";
   private static final Pattern FORM =
-      Pattern.compile("([a-z0-9-]{1,32}):((?:hot-)?[0-9a-f]{16}):((?:hot-)?[0-9a-f]{16})");
+      Pattern.compile(
+          "([a-z0-9-]{1,32}):((?:hot-|auto-)?[0-9a-f]{16}):((?:hot-|[0-9a-f]{8}-)?[0-9a-f]{16})");
   private static final int ID_BYTES = 8;
   private static final int MAX_BYTES = 256;
 
@@ -31,6 +33,17 @@ public record Ticket(String party, String copy, String id) {
     new SecureRandom().nextBytes(id);
     String kind = header.copy().startsWith(HotStandbys.ID_PREFIX) ? HotStandbys.ID_PREFIX : "";
     return new Ticket(header.party(), header.copy(), kind + HexFormat.of().formatHex(id));
+  }
+
+  /** Returns a new ticket for a file. That of a renewing backup also names the file's sharings. */
+  static Ticket of(BackupFile file) {
+    Ticket plain = fresh(file.header());
+    return plain.copy.startsWith(RenewingBackups.ID_PREFIX)
+        ? new Ticket(
+            plain.party,
+            plain.copy,
+            RenewingBackups.restorePrefix(KnownRing.sealedAt(file), plain.party) + plain.id)
+        : plain;
   }
 
   public static Ticket parse(String text) {

@@ -12,6 +12,8 @@
  *   <li>The work: {@code Backups} takes them with {@code Sealer}, and {@code VerifiedBackup} proves
  *       them. {@code Restore} brings them back with {@code Restorer}, and {@code RestoreRecord}
  *       lists that. {@code CustodianCards} and {@code Release} collect the key.
+ *   <li>Renewing backups: {@code Renewal} sets them up, and {@code Renewer} keeps their files
+ *       current in a {@code BackupStore}.
  * </ul>
  */
 @NullMarked

@@ -32,7 +32,9 @@ public final class UnitCalls implements Closeable {
     START,
     RESTART,
     /** The command has installed the node, which need not run. */
-    LEAVE_OFF
+    LEAVE_OFF,
+    /** Restarts the unit that renews backups. The name is that of a ring. */
+    RENEW_BACKUPS
   }
 
   /** Performs a call as root. The caller receives the message of any exception. */
@@ -91,7 +93,7 @@ public final class UnitCalls implements Closeable {
   }
 
   /** Returns true once root has acted, and false if root does not run this under systemd. */
-  static boolean ask(Verb verb, String node) throws IOException {
+  public static boolean ask(Verb verb, String node) throws IOException {
     String socket = System.getenv(VARIABLE);
     if (socket != null) {
       ask(Path.of(socket), verb, node);

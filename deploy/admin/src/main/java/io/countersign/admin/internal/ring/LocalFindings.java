@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.ring;
 
+import io.countersign.admin.internal.backup.Renewal;
 import io.countersign.admin.internal.backup.StandbyReport;
 import io.countersign.admin.internal.pause.SitePause;
 import io.countersign.admin.internal.service.ServiceHealth;
@@ -15,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The findings that only this machine can make: of its paused devices, hot standbys and crypto
- * services.
+ * The findings that only this machine can make: of its paused devices, renewing backups, hot
+ * standbys and crypto services.
  */
 public final class LocalFindings {
   private LocalFindings() {}
@@ -24,6 +25,7 @@ public final class LocalFindings {
   public static List<Finding> of(RingFolder folder) throws InterruptedException {
     List<Finding> found = new ArrayList<>(ServiceHealth.findings(folder));
     found.addAll(SitePause.findings(folder));
+    Renewal.finding(folder).ifPresent(found::add);
     try {
       for (CopyState copy : StandbyReport.failing(folder)) {
         String subject = "hot standby of " + copy.party();

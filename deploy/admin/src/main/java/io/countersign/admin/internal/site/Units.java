@@ -15,6 +15,9 @@ import java.util.List;
 
 /** The systemd units of the nodes on this machine. */
 public final class Units {
+  private static final String BACKUP_UNIT =
+      "/usr/lib/countersign/systemd/countersign-backup@.service";
+
   private Units() {}
 
   /** Returns true if systemd runs this machine, by the test of {@code sd_booted(3)}. */
@@ -57,6 +60,10 @@ public final class Units {
   /** Does, as root, what a command has asked for an installed node. */
   public static void serve(UnitCalls.Verb verb, String node, Path home)
       throws IOException, InterruptedException {
+    if (verb == UnitCalls.Verb.RENEW_BACKUPS) {
+      renewBackups(node, home);
+      return;
+    }
     if (!node.endsWith(RingSites.APPROVERS_SUFFIX) || !SiteHome.installed(home).containsKey(node)) {
       throw new AdminException(
           Reason.LOCAL,
@@ -69,6 +76,19 @@ public final class Units {
     }
     if (verb != UnitCalls.Verb.LEAVE_OFF) {
       start(List.of(node), Listener.SILENT);
+    }
+  }
+
+  private static void renewBackups(String ring, Path home)
+      throws IOException, InterruptedException {
+    String unit = "countersign-backup@" + ring;
+    if (!SiteHome.names(home.resolve("rings")).contains(ring)
+        || !succeeds(List.of("systemctl", "link", BACKUP_UNIT), Listener.SILENT)
+        || !succeeds(List.of("systemctl", "enable", unit), Listener.SILENT)
+        || !succeeds(List.of("systemctl", "restart", unit), Listener.SILENT)) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "systemd could not enable and start %1$s: see 'systemctl status %1$s'".formatted(unit));
     }
   }
 

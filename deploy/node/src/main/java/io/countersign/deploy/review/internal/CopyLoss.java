@@ -6,7 +6,7 @@ import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.LinkedHashMap;
@@ -48,12 +48,15 @@ final class CopyLoss {
       }
       boolean worse =
           !has.contains(whole)
-              || next.isRekeyed(party, before)
+              || (next.isRekeyed(party, before) && !whole.kind().equals(RenewingBackups.KIND))
               || next.keysOf(party).stream()
                   .map(key -> new Part(whole.kind(), party, key.name()))
                   .filter(part -> had.contains(part) || before.key(part.key()).isEmpty())
                   .anyMatch(part -> !has.contains(part));
-      if (worse) {
+      boolean renewed =
+          whole.kind().equals(Custody.Copy.BACKUP)
+              && has.contains(new Part(RenewingBackups.KIND, party, ""));
+      if (worse && !renewed) {
         parties.computeIfAbsent(whole.kind(), unused -> new LinkedHashSet<>()).add(party);
       }
     }
@@ -84,7 +87,7 @@ final class CopyLoss {
       if (copy.custodians().stream().filter(this::isInForce).count() >= copy.need()) {
         parts.add(new Part(copy.kind(), copy.party(), ""));
         keysOf(copy.party()).stream()
-            .filter(key -> HotStandbys.isHot(copy) || holds(copy, key))
+            .filter(key -> RenewingBackups.follows(copy) || holds(copy, key))
             .forEach(key -> parts.add(new Part(copy.kind(), copy.party(), key.name())));
       }
     }

@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.evidence.internal.change.AffectedKeys;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.thresholdrsa.Family;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,9 +35,10 @@ final class CustodyNotes {
       notes.resharing(key);
       notes.unlock(key.name());
       notes.lockCards(before, after, key);
-      notes.custodians(key);
+      notes.custodians(key, before.key(key.name()).isEmpty());
     }
     notes.devices();
+    notes.renewals();
     return notes.notes;
   }
 
@@ -65,7 +67,7 @@ final class CustodyNotes {
   private void addStale(List<String> details, KeyRecord key) {
     List<String> stale =
         copiesWith(key).stream()
-            .filter(c -> !HotStandbys.isHot(c))
+            .filter(c -> !RenewingBackups.follows(c))
             .map(c -> c.kind() + " " + c.id() + " of " + c.party())
             .toList();
     if (!stale.isEmpty()) {
@@ -165,9 +167,10 @@ final class CustodyNotes {
   }
 
   /** Warns if the current copies hold a threshold of shares, once a change adds to them. */
-  private void custodians(KeyRecord key) {
+  private void custodians(KeyRecord key, boolean isNew) {
     List<Custody.Copy> copies = copiesWith(key);
-    if (was.copies().containsAll(copies)) {
+    if (was.copies().containsAll(copies)
+        && !(isNew && copies.stream().anyMatch(RenewingBackups::renews))) {
       return;
     }
     Set<String> group =
@@ -228,10 +231,29 @@ final class CustodyNotes {
     return is.copies().stream()
         .filter(
             copy ->
-                HotStandbys.isHot(copy)
+                RenewingBackups.follows(copy)
                     ? key.quorums().containsKey(copy.party())
                     : copy.keyIds().stream().anyMatch(key.families()::containsValue))
         .toList();
+  }
+
+  private void renewals() {
+    List<String> nodes =
+        is.copies().stream()
+            .filter(copy -> RenewingBackups.renews(copy) && !was.copies().contains(copy))
+            .map(Custody.Copy::party)
+            .toList();
+    if (!nodes.isEmpty()) {
+      notes.add(
+          new Change(
+              "consequence",
+              "party",
+              nodes,
+              "the custodians can then open all future backups of %s, with no further approval"
+                  .formatted(String.join(", ", nodes)),
+              List.of(
+                  "those hold refreshed shares and later keys too, until 'backup forget' ends this")));
+    }
   }
 
   private void devices() {

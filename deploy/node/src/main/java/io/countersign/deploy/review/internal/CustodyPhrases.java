@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.access.Roster;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -55,7 +56,9 @@ final class CustodyPhrases {
       if (!was.restores().contains(restore)) {
         boolean standby =
             was.copy(restore.copy())
-                .filter(copy -> !copy.kind().equals(Custody.Copy.BACKUP))
+                .filter(
+                    copy ->
+                        !copy.kind().equals(Custody.Copy.BACKUP) && !RenewingBackups.renews(copy))
                 .isPresent();
         say(
             standby ? "let a standby take over as %s" : "restore %s from a backup",

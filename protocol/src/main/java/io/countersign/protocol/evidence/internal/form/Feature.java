@@ -78,6 +78,10 @@ public enum Feature {
 
   /** A key's limits can name a group of formats, and demand comparison. */
   KEY_FORMATS(6),
+
+  /** A node renews its backup for custodians who were approved once. */
+  RENEWING_BACKUPS(6),
+
   /** One person pauses signing, and a quorum resumes it. */
   PAUSES(6);
 

@@ -80,6 +80,12 @@ public final class BackupCommand implements Callable<Integer> {
   private boolean hot;
 
   @Option(
+      names = "--renew",
+      description =
+          "Approve the custodians once, for all future backups of these nodes: see 'backup seal --via'. Needs record version 6.")
+  private boolean renew;
+
+  @Option(
       names = "--accept-enrolments",
       description = "Do not compare words. Use this only if you created the cards yourself.")
   private boolean accept;
@@ -115,7 +121,7 @@ public final class BackupCommand implements Callable<Integer> {
     if (names.contains("restore")) {
       Console.say("'restore' is taken as the name of a member; to restore, name the backup files");
     }
-    BackupPlan plan = new BackupPlan(names, custodians, need, standby, hot);
+    BackupPlan plan = new BackupPlan(names, custodians, need, standby, hot, renew);
     BufferedReader answers = WordsPrompt.answers(options.isNonInteractive());
     BackupPlan.WordsCheck check =
         accept ? BackupPlan.WordsCheck.NONE : (maker, read) -> words.require(maker, read, answers);

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.backup;
 
+import io.countersign.admin.internal.backup.Renewal;
 import io.countersign.admin.internal.backup.Sealer;
 import io.countersign.admin.internal.backup.StandbyFeed;
 import io.countersign.deploy.cli.CommandFailure;
@@ -9,10 +10,13 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,7 +37,7 @@ final class SealCommand implements Callable<Integer> {
   @Mixin private OutputDirectory output = new OutputDirectory();
 
   @Parameters(
-      arity = "1..*",
+      arity = "0..*",
       paramLabel = "NAME",
       description = "A node or requester of this machine.")
   private List<String> names = new ArrayList<>();
@@ -47,11 +51,35 @@ final class SealCommand implements Callable<Integer> {
   @Option(
       names = "--follow",
       description =
-          "Keep running, and rewrite the file of the device's hot standby after each change.")
+          "Keep running, and rewrite the file of the device's hot standby after each change. Without NAME, renew this machine's backups of 'backup --renew'; under sudo, a systemd unit does that.")
   private boolean follow;
+
+  @Option(
+      names = "--via",
+      paramLabel = "COMMAND",
+      description =
+          "With --follow: a command that runs its last argument on the host that stores the backups, such as 'ssh USER@HOST'. It is remembered.")
+  private Optional<String> via = Optional.empty();
+
+  @CommandLine.Spec
+  private CommandLine.Model.CommandSpec spec = CommandLine.Model.CommandSpec.create();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (follow && names.isEmpty() && copy.isEmpty() && !options.json()) {
+      Optional<Path> directory =
+          Optional.of(output.path()).filter(path -> !path.toString().isEmpty());
+      Renewal.follow(options.existing(), via, directory, Console::say);
+      return ExitCode.DONE.code();
+    }
+    if (via.isPresent()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--via goes with --follow, and with no NAME, --copy or --format json");
+    }
+    if (names.isEmpty()) {
+      throw new CommandLine.ParameterException(
+          spec.commandLine(), "Missing required parameter: 'NAME'");
+    }
     if (follow) {
       if (names.size() != 1 || !copy.isEmpty() || options.json()) {
         throw new CommandFailure(
