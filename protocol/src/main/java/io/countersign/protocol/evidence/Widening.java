@@ -297,7 +297,10 @@ final class Widening {
     }
   }
 
-  /** A restored device cannot sign a consent, so the plain refresh that goes with it needs none. */
+  /**
+   * A plain refresh gives nobody access. Before version 6 it still needs a consent, except after a
+   * restore, because the restored device cannot sign one.
+   */
   private void resharing() {
     Custody was = before.policy().custody();
     Custody is = after.policy().custody();
@@ -307,12 +310,13 @@ final class Widening {
     }
     boolean afterRestore =
         is.restores().stream()
-                .skip(was.restores().size())
-                .anyMatch(restore -> record.quorums().containsKey(restore.party()))
-            && order.threshold() == record.threshold()
+            .skip(was.restores().size())
+            .anyMatch(restore -> record.quorums().containsKey(restore.party()));
+    boolean plain =
+        order.threshold() == record.threshold()
             && order.devices().equals(ReshareOrder.holders(after, record));
     noteIf(
-        !afterRestore,
+        !(plain && (afterRestore || Feature.ONE_ROUND_REFRESH.in(view.formatVersion))),
         "the key is reshared, for any %d of %s"
             .formatted(
                 order.threshold(),

@@ -60,6 +60,19 @@ class OwnerConsentTest extends PeopleRingFixture {
   }
 
   @Test
+  void fromVersion6OnlyAPlainRefreshNeedsNoConsent() {
+    own();
+    widens("is reshared", change().refresh(MAIN));
+    people.upgrade(ring, 6);
+
+    assertThat(reasons(change().refresh(MAIN))).isEmpty();
+    List<Custody.Holder> same =
+        ReshareOrder.holders(ring.configuration(), ring.key(MAIN).orElseThrow().record());
+    widens("is reshared", change().reshare(MAIN, 3, same));
+    widens("is reshared", change().reshare(MAIN, 2, same.subList(0, 2)));
+  }
+
+  @Test
   void theDefaultIsFixedWhenAKeyEntersTheRing() {
     List<String> owners =
         List.of("agent-1-1", "agent-1-2", "agent-2-1", "agent-2-2", "agent-3-1", "agent-3-2");

@@ -82,6 +82,10 @@ public enum Feature {
   /** A node renews its backup for custodians who were approved once. */
   RENEWING_BACKUPS(6),
 
+  /**
+   * An order is unlocked with its record, a refresh needs no consent, and a schedule can remind.
+   */
+  ONE_ROUND_REFRESH(6),
   /** One person pauses signing, and a quorum resumes it. */
   PAUSES(6);
 
