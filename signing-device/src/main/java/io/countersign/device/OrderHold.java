@@ -71,18 +71,18 @@ final class OrderHold {
    * order, so it is held for all that are pending now, and for departures.
    */
   static Optional<OrderHold> ofUnlock(Ring ring, UnlockDocument document, Instant now) {
-    List<Octets> ids =
+    List<ReshareOrder> orders =
         ReshareOrder.pending(ring, now).stream()
             .filter(
                 order ->
                     document.key().equals(RingRecord.SWA) || order.name().equals(document.key()))
-            .map(ReshareOrder::id)
             .toList();
+    List<Octets> ids = orders.stream().map(ReshareOrder::id).toList();
     OrderHold hold = new OrderHold(document.key(), order -> ids.contains(order.id()));
     boolean named =
         document.order().isEmpty()
             ? hold.awaitsDeparture(ring)
-            : ids.contains(Octets.ofHex(document.order()));
+            : orders.stream().anyMatch(order -> order.isNamedBy(document.order(), ring));
     hold.begun = true;
     return named ? Optional.of(hold) : Optional.empty();
   }

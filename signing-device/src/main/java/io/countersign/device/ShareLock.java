@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  *   unlock    opened by                 stays open
  *   request   an admitted request       for one computation; under an OrderHold for that order
- *   arming    an unlock request         until the device disarms
+ *   arming    an unlock request         until the device disarms; or under an OrderHold
  *   file      either, one last time     the share files are written back
  * </pre>
  *
@@ -257,7 +257,7 @@ final class ShareLock implements AutoCloseable {
   synchronized void unlock(SignedRequest request, Optional<OrderHold> hold) {
     try {
       open(request, hold);
-      armed |= isFor(Storage.ARMING);
+      armed |= isFor(Storage.ARMING) && hold.isEmpty();
       book.end(request.id(), setup.now(), setup.ring().sequence());
     } finally {
       closeUnlessHeld();

@@ -3,7 +3,6 @@ package io.countersign.device;
 import io.countersign.device.internal.check.QuorumCheck;
 import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.refusal.RefusalException;
-import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -166,7 +165,7 @@ final class UnlockHandler {
         new QuorumCheck(ring, ring.party(setup.device()).orElseThrow(), approvalsMax)
             .with(ledger::requireUnrevoked)
             .require(request, unlock.approvals(), setup.now());
-    if (!setup.mode(document.key()).equals(Custody.Storage.REQUEST)) {
+    if (!document.opensBriefly(ring)) {
       return Optional.empty();
     }
     Optional<OrderHold> hold = OrderHold.ofUnlock(ring, document, setup.now());

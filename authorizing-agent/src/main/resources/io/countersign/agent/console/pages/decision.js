@@ -1,4 +1,5 @@
 // The part of the sheet that approves, refuses and withdraws. One decision covers all of a release's batches on the sheet.
+import { decideUnlocks } from '../core/change.js';
 import { allow } from '../core/errors.js';
 import { keysOf } from '../core/release.js';
 import { LONGEST_REMARK } from '../core/request.js';
@@ -15,7 +16,7 @@ import { seenNotice } from './seen.js';
 /** @import {Inbox, Opened, Outcome} from '../core/inbox.js' */
 /** @import {RequestView} from '../core/request.js' */
 /** @import {Seen} from '../core/seen.js' */
-/** @typedef {{inbox: Inbox, opened: Opened}} Part a request, or a batch of a release, with the inbox that decides it */
+/** @typedef {{inbox: Inbox, opened: Opened, attached?: import('../core/change.js').Unlocks}} Part a request, or a batch of a release, with the inbox that decides it */
 /** @typedef {{seen: Seen, obstacle: string}} Reviewed `obstacle` is the reason why the approval must wait, or empty */
 /** @typedef {Part & Reviewed & {view: RequestView, lacking: boolean, notes: string[]}} State `lacking` if a device lacks the approval or an unlock answer */
 
@@ -72,6 +73,7 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
   const parts = given.map(({ inbox, opened }) =>
     ({ inbox, opened, view: opened.view, lacking: Object.keys(opened.follows).length + opened.unlocks.length > 0, seen: 'nothing', obstacle: '', notes: [] }));
   const [{ inbox, opened }] = parts;
+  const [{ attached = { parts: [], lines: [] } }] = given;
   const approver = inbox.principal;
   const you = approver === inbox.card.name ? 'You' : approver;
   const status = h('div', { class: 'stack' });
@@ -118,6 +120,13 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
     };
   }
 
+  /** Decides on a change's unlock requests first, because its last approval can end them. @param {Part} part @param {(one: Part) => Promise<Outcome>} act */
+  async function withUnlocks(part, act) {
+    const notes = await decideUnlocks(attached, act);
+    const outcome = await act(part);
+    return { ...outcome, notes: [...outcome.notes, ...notes] };
+  }
+
   /** A decision removes the button that had the focus. @param {Parameters<typeof dialog>[0]} question */
   async function ask(question) {
     if (await dialog(question)) element.focus();
@@ -147,12 +156,12 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
         // A comparison can end, or a file be dropped, while the dialog is open.
         allow(!part.obstacle, 'approval:seen', `Close this dialog. ${part.obstacle}`);
         const at = chosen.indexOf(part);
-        return part.inbox.approve(part.opened, {
+        return withUnlocks(part, (one) => one.inbox.approve(one.opened, {
           validFor: Number(lapse.value) || undefined,
           comment: comment.value,
-          seen: stated[at],
+          seen: one === part ? stated[at] : 'shown',
           onProgress: (fraction) => Object.assign(progress, { value: (at + fraction) / chosen.length, hidden: false }),
-        });
+        }));
       }, 'Approved'),
     });
   }
@@ -167,7 +176,7 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
         subject(), notice('info', refusing(), 'You cannot take it back.'),
         field('Reason', reason, 'The requester, other approvers and the audit log get this text.'),
       ],
-      action: forEachOf(parts.filter(canRefuse), (part) => part.inbox.refuse(part.opened, reason.value.trim()).catch(async (error) => {
+      action: forEachOf(parts.filter(canRefuse), (part) => withUnlocks(part, (one) => one.inbox.refuse(one.opened, reason.value.trim())).catch(async (error) => {
         // A requester that waits ends the other parts as soon as one is refused.
         const latest = parts.length > 1 && await part.inbox.describe(part.opened.id);
         if (latest && latest.view.state === 'refused') return { view: latest.view, notes: [] };
@@ -181,7 +190,7 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
       title: 'Withdraw your approval?',
       confirm: 'Withdraw',
       body: h('p', {}, 'You may approve again later. Only a refusal takes that second approval back.'),
-      action: forEachOf(parts.filter(canWithdraw), (part) => part.inbox.withdraw(part.opened), 'Withdrawn'),
+      action: forEachOf(parts.filter(canWithdraw), (part) => withUnlocks(part, (one) => one.inbox.withdraw(one.opened)), 'Withdrawn'),
     });
   }
 
@@ -207,11 +216,11 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
     const barred = parts.filter((part) => isWanted(part) && !canApprove(part));
     const obstacle = due.find((part) => part.obstacle)?.obstacle;
     const effect = byKey(due, (part) => approvalEffect(part.inbox, part.opened, part.view));
-    const unlocks = due.flatMap(unlocking);
+    const unlocks = [...due.flatMap(unlocking), ...attached.lines];
     const state = JSON.stringify([effect, obstacle, parts.map((part) => [part.view.people, part.view.state, part.notes, isWanted(part)])]);
     if (state === drawn) return;
     drawn = state;
-    fill(outlook, refusalNotice(parts.map(({ view }) => view), approver), effect && notice('info', effect, unlocks.join(' ')));
+    fill(outlook, refusalNotice(parts.map(({ view }) => view), approver), effect && notice('info', effect, safeText(unlocks.join(' '))));
     keepingFocus(() => fill(status, past(),
       barred.length > 0 && notice('warn', `You cannot approve ${scope(barred)}`, safeText(byKey(barred, (part) => sentence(part.opened.objection?.message ?? '')))),
       obstacle ? h('p', { class: 'muted obstacle' }, obstacle) : due.length > 0 && choice(approve, 'approve-effect', [effect, ...unlocks].join(' ')),

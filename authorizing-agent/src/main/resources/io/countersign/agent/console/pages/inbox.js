@@ -1,5 +1,6 @@
 // The approver's open requests. A row starts as the coordinator's claim, and is verified once it is on screen.
 import { pause } from '../core/calls.js';
+import { claimsChange } from '../core/change.js';
 import { principals } from '../core/delegating.js';
 import { CallFailed, CheckFailed, NotAllowed } from '../core/errors.js';
 import { RELEASE_CHECK, keysOf, releaseTitle } from '../core/release.js';
@@ -78,6 +79,8 @@ export async function inboxPage({ session, signal }) {
 
   /** Returns true if an open request has a row. The row of a release is that of a part that needs the person, if any does. @param {RequestView} view */
   function hasRow(view) {
+    // The decision on a change covers its unlock requests.
+    if (view.name.startsWith('unlock-') && views.some((change) => claimsChange(view, change) && (seatOf(change) || !seatOf(view)))) return false;
     const open = partsOf(view).filter((one) => !isOver(one));
     return view === (open.find(seatOf) ?? open.find(({ state }) => state !== 'approved') ?? open[0]);
   }

@@ -1,4 +1,5 @@
 // Opens the request that an address names, and shows its sheet or that of its release.
+import { unlocksOf } from '../core/change.js';
 import { inboxFor, principals } from '../core/delegating.js';
 import { CallFailed, CheckFailed, NotAllowed, check } from '../core/errors.js';
 import { RELEASE_CHECK } from '../core/release.js';
@@ -29,7 +30,8 @@ export async function requestPage(visit) {
     try {
       const release = await part.inbox.release(part.opened);
       if (![part.opened, ...(release?.parts ?? [])].some((one) => one.id === id)) return missing();
-      return await (release ? releaseSheet(visit, release, await ownParts(session, principal, release, part), acting) : sheet(visit, part, acting));
+      if (release) return await releaseSheet(visit, release, await ownParts(session, principal, release, part), acting);
+      return await sheet(visit, { ...part, attached: await unlocksOf(part, (other) => open(session, principal, other)) }, acting);
     } catch (error) {
       if (!(error instanceof CheckFailed && error.check === RELEASE_CHECK)) throw error;
       return await sheet(visit, part, acting, error.message);

@@ -6,7 +6,9 @@ import io.countersign.coordinator.internal.event.StoredAnswers;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.internal.unlock.AdvanceUnlock;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -73,7 +75,7 @@ final class Answers {
             resolved.id(),
             resolved.signed().jws().text(),
             unlocks ? resolved.content().orElseThrow() : Octets.EMPTY,
-            unlocks
+            unlocks && !isDeferred(step)
                 ? QuorumView.of(step).texts(device).stream().limit(KeyRecord.MAX_QUORUM).toList()
                 : List.of(),
             access.answers().stream().map(StoredAnswers.Entry::answer).toList());
@@ -93,6 +95,11 @@ final class Answers {
     }
   }
 
+  private static boolean isDeferred(TransitionBuilder step) {
+    return UnlockTiming.whyDeferred(step.ring(), step.resolved().request(), step.health())
+        .isPresent();
+  }
+
   private static Instant resend(
       TransitionBuilder step, String device, AnswerProgress.Delivery last) {
     QuorumView view = QuorumView.of(step);
@@ -100,7 +107,7 @@ final class Answers {
         last.reply().isPresent()
             && view.unlocking().access(device).answers().stream()
                 .allMatch(entry -> entry.verdict() == StoredAnswers.Verdict.COUNTED)
-            && !(step.stored().isUnlock() && view.isComplete(device));
+            && !(step.stored().isUnlock() && view.isComplete(device) && !isDeferred(step));
     return last.last().plus(settled ? REMINDER : VERDICT);
   }
 
@@ -215,7 +222,7 @@ final class Answers {
     boolean moot = isForEndedOrder(step);
     boolean stuck = !locked.isEmpty() && !view.planner().isPossibleAtAny(locked);
     if (locked.isEmpty()
-        || (moot && !opened.isEmpty())
+        || (moot && (!opened.isEmpty() || isReserveOfAppliedRecord(step)))
         || (stuck && hasOpenedEnough(step, opened))) {
       step.emit(new RequestEvent.Unlocked(step.seconds()));
       step.emit(new RequestEvent.Expired(step.seconds()));
@@ -253,12 +260,25 @@ final class Answers {
             >= key.threshold();
   }
 
+  private static String orderOf(ResolvedRequest resolved) {
+    return UnlockDocument.read(resolved.request(), resolved.content().orElse(null)).order();
+  }
+
+  private static boolean isReserveOfAppliedRecord(TransitionBuilder step) {
+    SigningRequest request = step.resolved().request();
+    return UnlockTiming.isReserve(request)
+        && AdvanceUnlock.sequence(request)
+            .flatMap(step.ring()::hash)
+            .filter(hash -> hash.hex().equals(orderOf(step.resolved())))
+            .isPresent();
+  }
+
   private static boolean isForEndedOrder(TransitionBuilder step) {
-    ResolvedRequest resolved = step.resolved();
-    String order = UnlockDocument.read(resolved.request(), resolved.content().orElse(null)).order();
+    String order = orderOf(step.resolved());
     return !order.isEmpty()
+        && !AdvanceUnlock.isEarly(step.ring(), step.resolved().request())
         && ReshareOrder.pending(step.ring(), step.wallClock()).stream()
-            .noneMatch(pending -> pending.id().hex().equals(order));
+            .noneMatch(pending -> pending.isNamedBy(order, step.ring()));
   }
 
   /** Tells the devices that hold answers for a request that has just ended to drop them. */
@@ -284,6 +304,9 @@ final class Answers {
               times.add(last.first().plus(VERDICT));
             });
     progress.asks().values().forEach(ask -> times.add(ask.next()));
+    if (isDeferred(step)) {
+      times.add(step.now().plus(VERDICT));
+    }
     times.removeIf(time -> !time.isAfter(step.now()));
     return times;
   }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -75,6 +76,9 @@ public final class UnlockView {
   List<String> unlockHints() {
     Map<String, List<String>> again = new TreeMap<>();
     List<String> hints = new ArrayList<>();
+    Optional<String> deferred =
+        UnlockTiming.whyDeferred(ring, stored.resolved().request(), context.health());
+    deferred.filter(why -> stored.isOpen()).ifPresent(hints::add);
     for (String device : view.devices()) {
       access(device).wanted().stream()
           .filter(agent -> ring.agent(agent).filter(view.awaited()::decidesManually).isPresent())
@@ -82,6 +86,7 @@ public final class UnlockView {
       progress
           .answers()
           .reply(device)
+          .filter(reply -> deferred.isEmpty())
           .filter(
               reply ->
                   reply.again().isEmpty() && !reply.problem().isEmpty() && view.isQuorate(device))

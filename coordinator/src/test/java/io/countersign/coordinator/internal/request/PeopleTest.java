@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
@@ -22,6 +23,7 @@ import io.countersign.protocol.evidence.internal.change.LocalChange;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.internal.unlock.AddressedAnswer;
+import io.countersign.protocol.internal.unlock.AdvanceUnlock;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.testing.TestLimits;
@@ -39,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests requests in a 2-of-3 ring where two of ada, bo and cy decide every device. */
@@ -390,6 +393,102 @@ class PeopleTest {
     change(RingChange.of(ring).cancelReshare(TestRing.MAIN));
 
     assertThat(bench.view().reason()).contains("no longer needed");
+  }
+
+  @Test
+  void anAdvanceUnlockWaitsForItsRecord() {
+    String record = startAdvanceUnlock(TestRing.MAIN);
+    assertThat(sentApprovals()).containsOnly(0);
+    assertThat(bench.view().over()).isFalse();
+
+    ring.take(ring.next(record));
+    bench.tick(Duration.ZERO);
+
+    assertThat(sentApprovals()).containsExactly(2, 2, 2);
+    ALL.forEach(this::open);
+    assertThat(bench.view().state()).isEqualTo("completed");
+  }
+
+  @Test
+  void anotherRecordEndsAnAdvanceUnlock() {
+    String unused = startAdvanceUnlock(TestRing.MAIN);
+
+    change(RingChange.of(ring).refresh(TestRing.MAIN).refresh(RingRecord.SWA));
+
+    assertThat(bench.view().reason()).contains("no longer needed");
+  }
+
+  @Test
+  void theAdminKeyOpensAgainOnlyForAKeyThatIsUnlockedLate() {
+    ring.take(ring.next(startAdvanceUnlock(RingRecord.SWA)));
+    reportBoth(LockState.HELD, LockState.HELD);
+    assertThat(sentApprovals()).doesNotContain(2);
+    reportBoth(LockState.LOCKED, LockState.LOCKED);
+    assertThat(sentApprovals()).doesNotContain(2);
+
+    reportBoth(LockState.LOCKED, LockState.HELD);
+    assertThat(sentApprovals()).containsExactly(2, 2, 2);
+
+    new TestResharing(made).commit(ring, TestRing.MAIN);
+    bench.tick(Duration.ZERO);
+    assertThat(bench.view().state()).isEqualTo("completed");
+  }
+
+  /** Has ada and bo approve an unlock for a refresh of main, and returns its record, unapplied. */
+  private String startAdvanceUnlock(String key) {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    people.take(
+        ring,
+        RingChange.of(ring)
+            .custody(
+                all ->
+                    all.withUnlock(TestRing.MAIN, Custody.Storage.REQUEST)
+                        .withUnlock(RingRecord.SWA, Custody.Storage.REQUEST)));
+    people.upgrade(ring, 6);
+    reportBoth(LockState.LOCKED, LockState.LOCKED);
+    Jws.Unsigned record = TestPeople.draft(ring, RingChange.of(ring).refresh(TestRing.MAIN));
+    Octets input = Octets.of(record.octets());
+    Octets content = UnlockDocument.of(ring, key, ALL, AdvanceUnlock.hashOf(input)).encode();
+    String name = AdvanceUnlock.name(ring.sequence() + 1, input.sha256().hex());
+    bench.feed(
+        new RequestInput.Submitted(
+            TestPurposes.request(
+                made, key, UnlockDocument.PURPOSE, name, content.toByteArray(), bench.now),
+            Optional.of(content)));
+    approveAndAnswer("ada");
+    approveAndAnswer("bo");
+    return people.signed(record);
+  }
+
+  private void reportBoth(String admin, String main) {
+    List<LockState> locks =
+        Map.of(RingRecord.SWA, admin, TestRing.MAIN, main).entrySet().stream()
+            .map(
+                one ->
+                    new LockState(
+                        one.getKey(),
+                        one.getValue(),
+                        2,
+                        List.of("ada", "bo", "cy"),
+                        Octets.ofHex("01"),
+                        "offer",
+                        ""))
+            .toList();
+    ALL.forEach(
+        device -> bench.locks = bench.locks.with(device, new DeviceProtocol.Locks(locks), ring));
+    bench.tick(Duration.ZERO);
+  }
+
+  /** Returns the number of approvals in each unlock message of the last step. */
+  private List<Integer> sentApprovals() {
+    return bench.last.effects().stream()
+        .flatMap(
+            effect ->
+                effect instanceof RequestEffect.ToDevice sent
+                        && sent.message() instanceof DeviceProtocol.Unlock unlock
+                    ? Stream.of(unlock.approvals().size())
+                    : Stream.<Integer>empty())
+        .toList();
   }
 
   /** Ada and bo approve. Only they serve device-3. */

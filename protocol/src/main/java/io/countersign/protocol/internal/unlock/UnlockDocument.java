@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param v version, 1
  * @param ring hash of the ring's record 0, hex
  * @param devices names of the devices to unlock
- * @param order id of the pending resharing, hex, for which a key with {@code unlock = request}
- *     opens; empty for a key with {@code unlock = arming}
+ * @param order the resharing for which alone the shares open: its id, or the hash of the record
+ *     that orders it, in hex; empty to arm a key
  */
 @ReadsUpTo(UnlockDocument.VERSION)
 public record UnlockDocument(int v, String ring, String key, List<String> devices, String order) {
@@ -72,6 +73,15 @@ public record UnlockDocument(int v, String ring, String key, List<String> device
       throw new EvidenceException(CHECK, "the request must have purpose unlock and name its key");
     }
     return document;
+  }
+
+  /** Returns true if the shares open only for a resharing or changed cards, and are not armed. */
+  public boolean opensBriefly(Ring current) {
+    String mode = current.policy().custody().unlock(key);
+    return mode.equals(Custody.Storage.REQUEST)
+        || (mode.equals(Custody.Storage.ARMING)
+            && !order.isEmpty()
+            && Feature.ONE_ROUND_REFRESH.in(current.formatVersion()));
   }
 
   /** Returns the content for the request. */

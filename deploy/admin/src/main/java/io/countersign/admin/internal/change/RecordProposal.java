@@ -160,11 +160,23 @@ final class RecordProposal {
     PendingRequests.Spec wish =
         signatures.ofAdminKey(name, draft.unsigned().octets(), Purposes.ADMIN, validity);
     settleCompetitors(wish);
+    OrderUnlocks unlocks = new OrderUnlocks(session);
+    if (draft.remaining() == 0) {
+      unlocks.file(content, wish, asked.note());
+    }
     try {
       delivery.submit(draft.unsigned().with(signatures.obtain(wish).toByteArray()).text());
+    } catch (Signatures.Unsigned e) {
+      if (!e.outcome().isUnfinished()) {
+        unlocks.cancel();
+      }
+      throw e;
     } catch (ApiException e) {
       // The coordinator applies a signed record by itself, and then refuses the repeated request.
       if (!e.refused() || !delivery.isApplied(content.record().sequence(), draft.unsigned())) {
+        if (e.refused()) {
+          unlocks.cancel();
+        }
         throw e;
       }
     }

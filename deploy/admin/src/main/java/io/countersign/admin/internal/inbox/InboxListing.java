@@ -19,6 +19,7 @@ import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.Feature;
@@ -31,6 +32,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The content of an approver's inbox.
@@ -38,6 +41,7 @@ import java.util.Optional;
  * @param failed the ids of the requests that failed verification, and are left out
  * @param rehearsal whether a rehearsal waits for the card
  * @param releases the verified releases, by the id of each of their batches
+ * @param covered the ids of the unlock requests that the decision on a listed change covers
  */
 public record InboxListing(
     String approver,
@@ -47,7 +51,8 @@ public record InboxListing(
     List<DelegationView> delegations,
     List<LiveGrant> grants,
     Map<String, Release> releases,
-    List<PauseView> pauses) {
+    List<PauseView> pauses,
+    Set<String> covered) {
   /** Each request that is verified costs a signature by the card, which may take a second. */
   private static final int MOST_VERIFIED = 25;
 
@@ -171,7 +176,21 @@ public record InboxListing(
         releases,
         Feature.PAUSES.in(person.ring().formatVersion())
             ? PauseFindings.inForce(person.inbox().pauses())
-            : List.of());
+            : List.of(),
+        all ? Set.of() : covered(views, entries));
+  }
+
+  private static Set<String> covered(List<RequestView> views, List<Entry> entries) {
+    Set<String> listed =
+        entries.stream().map(entry -> entry.summary().id()).collect(Collectors.toSet());
+    List<RequestView> changes =
+        views.stream()
+            .filter(view -> view.key().equals(RingRecord.SWA) && listed.contains(view.id()))
+            .toList();
+    return views.stream()
+        .filter(view -> changes.stream().anyMatch(change -> ChangeUnlocks.claims(view, change)))
+        .map(RequestView::id)
+        .collect(Collectors.toSet());
   }
 
   /** Adds the release of a batch if it is whole, and otherwise returns a warning. */
@@ -237,6 +256,9 @@ public record InboxListing(
   public List<String> lines() {
     Map<String, List<Entry>> grouped = new LinkedHashMap<>();
     for (Entry entry : requests) {
+      if (covered.contains(entry.summary().id())) {
+        continue;
+      }
       String first =
           releaseOf(entry)
               .map(release -> release.parts().get(0).id().hex())

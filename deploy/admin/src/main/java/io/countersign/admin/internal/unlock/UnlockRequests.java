@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.internal.unlock.AdvanceUnlock;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -78,13 +79,39 @@ public final class UnlockRequests {
             locks, order.isEmpty() ? List.of() : session.api().custody().orders(), name);
     Optional<RequestView> open =
         session.api().requests().stream()
-            .filter(view -> !view.over() && view.key().equals(name) && view.name().equals(title))
+            .filter(view -> !view.over() && view.key().equals(name))
             .filter(view -> !isLinked(ring, view.requester(), session.config().requester()))
-            .filter(view -> serves(view.devices(), devices))
+            .filter(
+                view ->
+                    isFiledWithOrder(ring, view)
+                        || (view.name().equals(title) && serves(view.devices(), devices)))
             .findFirst();
     if (open.isPresent() || devices.isEmpty()) {
       return open;
     }
+    return Optional.of(
+        submit(
+            session, UnlockDocument.of(ring, key.name(), devices, order), title, VALIDITY, note));
+  }
+
+  /** Returns true for an {@link AdvanceUnlock} that does all that a new request would. */
+  private static boolean isFiledWithOrder(Ring ring, RequestView view) {
+    Custody custody = ring.policy().custody();
+    return !view.key().equals(RingRecord.SWA)
+        && custody.unlock(view.key()).equals(Custody.Storage.REQUEST)
+        && custody
+            .reshare(view.key())
+            .filter(
+                order ->
+                    AdvanceUnlock.sequence(view.name()).equals(Optional.of(order.ordered() + 1)))
+            .isPresent();
+  }
+
+  /** Signs and submits a new unlock request. */
+  public static RequestView submit(
+      Session session, UnlockDocument unlock, String title, Duration validity, String note)
+      throws IOException, InterruptedException {
+    Ring.KeySet key = session.key(unlock.key());
     SignatureAlgorithm algorithm =
         SignatureAlgorithm.fromLabel(
             key.record().algorithms().values().stream()
@@ -92,7 +119,7 @@ public final class UnlockRequests {
                 .sorted()
                 .findFirst()
                 .orElseThrow());
-    Octets content = UnlockDocument.of(ring, name, devices, order).encode();
+    Octets content = unlock.encode();
     Document document =
         Document.read(
             new ByteArrayInputStream(content.toByteArray()), List.of(algorithm.hashAlgorithm()));
@@ -103,10 +130,11 @@ public final class UnlockRequests {
             key,
             algorithm,
             SigningRequest.MODE_ANY,
-            VALIDITY,
+            validity,
             UnlockDocument.PURPOSE);
-    return Optional.of(
-        session.api().submit(session.requests().create(spec.withNote(note)).jws().text(), content));
+    return session
+        .api()
+        .submit(session.requests().create(spec.withNote(note)).jws().text(), content);
   }
 
   /** A person counts for the unlock request of their card, but not for that of their requester. */

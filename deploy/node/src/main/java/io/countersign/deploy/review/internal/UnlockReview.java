@@ -14,7 +14,9 @@ final class UnlockReview {
   static Review of(Ring ring, SigningRequest request, Octets content, Page page) {
     UnlockDocument document = UnlockDocument.read(request, content);
     page.field("devices", String.join(", ", document.devices()));
-    switch (ring.policy().custody().unlock(document.key())) {
+    switch (document.opensBriefly(ring)
+        ? Custody.Storage.REQUEST
+        : ring.policy().custody().unlock(document.key())) {
       case Custody.Storage.ARMING ->
           page.note(
               "Each keeps its share open until it stops or disarms. Signing still needs approvals.");

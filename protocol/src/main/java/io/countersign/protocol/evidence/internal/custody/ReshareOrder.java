@@ -94,7 +94,9 @@ public record ReshareOrder(
     if (listed.isPresent()) {
       return Optional.of(of(ring, key, listed.get(), Reason.ORDERED));
     }
-    boolean due = nextRefresh(ring, key).filter(at -> !now.isBefore(at)).isPresent();
+    boolean due =
+        !onlyReminds(ring.policy().custody())
+            && nextRefresh(ring, key).filter(at -> !now.isBefore(at)).isPresent();
     List<String> absent = KeyEpochs.absent(ring, name);
     if (!due && (absent.isEmpty() || !mayCatchUp(ring, key, now))) {
       return Optional.empty();
@@ -111,6 +113,11 @@ public record ReshareOrder(
   private static boolean mayCatchUp(Ring ring, Ring.KeySet key, Instant now) {
     return KeyEpochs.former(ring, key).size() <= PROMPT_CATCH_UPS
         || !now.isBefore(KeyEpochs.since(ring, key).plus(CATCH_UP_PAUSE));
+  }
+
+  /** Returns true if schedules start no refresh, because only people can unlock its commit. */
+  public static boolean onlyReminds(Custody custody) {
+    return custody.unlock(RingRecord.SWA).equals(Custody.Storage.REQUEST);
   }
 
   /** Returns the time of a key's next scheduled refresh, if it has a schedule. */
@@ -170,6 +177,16 @@ public record ReshareOrder(
   /** Returns true if a record lists the order, and false for an implied refresh. */
   public boolean isExplicit() {
     return reason == Reason.ORDERED;
+  }
+
+  /** Returns true for this order's id, or the hash of the record that ordered it, in hex. */
+  public boolean isNamedBy(String reference, Ring current) {
+    return id.hex().equals(reference)
+        || (isExplicit()
+            && current
+                .hash(target.ordered() + 1)
+                .filter(hash -> hash.hex().equals(reference))
+                .isPresent());
   }
 
   /** Returns the sharing from which the sources deal. Family {@code mult} is dropped. */

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.admin.internal.inbox.Approver;
+import io.countersign.admin.internal.inbox.ChangeUnlocks;
 import io.countersign.admin.internal.inbox.PreparedApproval;
 import io.countersign.admin.internal.inbox.ReleaseApproval;
 import io.countersign.admin.internal.inbox.ReleaseBatches;
@@ -99,10 +100,13 @@ public final class ApproveCommand implements Callable<Integer> {
     single.requireApprovable();
     PreparedApproval approval =
         PreparedApproval.of(person, single.asked(), document.check(), digest);
+    ChangeUnlocks unlocks = ChangeUnlocks.of(person, single.asked(), behalf.principal());
     single.warningRows().forEach(Console::say);
     show(approval.sheet().lines());
+    unlocks.lines().forEach(Console::say);
     approval.requireShown();
     ask(person, approval.sheet().checkLines(), approval.sheet().confirmation());
+    unlocks.approve(validFor, comment, Console::say);
     return Decisions.report(
         person,
         approval.submit(validFor, comment, Console::say),

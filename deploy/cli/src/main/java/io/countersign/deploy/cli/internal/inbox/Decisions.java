@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.admin.internal.inbox.Approver;
+import io.countersign.admin.internal.inbox.ChangeUnlocks;
 import io.countersign.admin.internal.inbox.Decision;
 import io.countersign.admin.internal.inbox.Dissents;
 import io.countersign.admin.internal.inbox.ReleaseBatches;
@@ -41,11 +42,10 @@ final class Decisions {
       }
       Selection.Single single = (Selection.Single) selected;
       single.warningRows().forEach(Console::say);
-      return report(
-          person,
-          Dissents.submit(person, single.asked(), act, reason, Console::say),
-          act,
-          options.json());
+      ChangeUnlocks unlocks = ChangeUnlocks.of(person, single.asked(), principal);
+      Decision decision = Dissents.submit(person, single.asked(), act, reason, Console::say);
+      unlocks.dissent(act, reason, Console::say);
+      return report(person, decision, act, options.json());
     }
   }
 

@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.inbox.Approver;
+import io.countersign.admin.internal.inbox.ChangeUnlocks;
 import io.countersign.admin.internal.inbox.DocumentCheck;
 import io.countersign.admin.internal.inbox.InboxListing;
 import io.countersign.admin.internal.inbox.ReleaseBatches;
@@ -99,6 +100,7 @@ public final class InboxCommand implements Callable<Integer> {
     if (selected instanceof Selection.Single single) {
       single.warningRows().forEach(Console::say);
       show(person, single.asked(), target);
+      ChangeUnlocks.of(person, single.asked(), Optional.empty()).lines().forEach(Console::say);
       return;
     }
     if (target.isPresent()) {

@@ -402,7 +402,7 @@ class ReleaseSheetTest {
             chains));
   }
 
-  private static RequestView view(SignedRequest part, String state) {
+  static RequestView view(SignedRequest part, String state) {
     SigningRequest asked = part.request();
     return new RequestView(
         id(part),
