@@ -35,6 +35,7 @@ import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.internal.notice.QueuedListener;
 import io.countersign.coordinator.internal.pause.PauseBoard;
+import io.countersign.coordinator.internal.notice.RefreshReminder;
 import io.countersign.coordinator.internal.pause.PauseRelay;
 import io.countersign.coordinator.internal.request.RecordOrder;
 import io.countersign.coordinator.internal.request.RequestCore;
@@ -93,6 +94,7 @@ final class Wiring {
       CoordinatorSetup setup,
       ApprovalListener listener) {
     this.ring = setup.ring();
+    QueuedListener notices = new QueuedListener(listener);
     this.activity = new Activity(setup.clock());
     this.tokens = new TokenCache(setup.clock());
     this.index =
@@ -196,7 +198,7 @@ final class Wiring {
             new EvidenceWriter(setup),
             ReleasedSignature::stored,
             counters,
-            new QueuedListener(listener),
+            notices,
             vetoes,
             new LatestBook(),
             new AtomicReference<>(RecordOrder.UNREAD),
@@ -212,6 +214,9 @@ final class Wiring {
     this.requests =
         new RequestActors<>(
             context, timers, InternalMessage.Supervision::new, index, parts, setup.standbys());
+    if (!listener.equals(ApprovalListener.NONE)) {
+      context.spawn(RefreshReminder.create(ring, setup.clock(), notices), "refresh-reminder");
+    }
     this.mandates = new MandateRouter<>(requests, index);
     this.search =
         new IdSearch(

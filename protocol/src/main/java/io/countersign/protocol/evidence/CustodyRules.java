@@ -64,7 +64,7 @@ final class CustodyRules {
           "key %s: unlock must be file, arming or request, got '%s'"
               .formatted(key.name(), Name.printable(storage.unlock())));
       if (storage.refreshEvery() != 0) {
-        checkSchedule(custody, key, storage.refreshEvery());
+        checkSchedule(ring, key, storage.refreshEvery());
       }
     }
     require(
@@ -73,7 +73,7 @@ final class CustodyRules {
             + " class's device would be unlocked: remove the classes, or choose arming");
   }
 
-  private static void checkSchedule(Custody custody, Ring.KeySet key, long every) {
+  private static void checkSchedule(RingView ring, Ring.KeySet key, long every) {
     require(
         every >= Storage.MIN_REFRESH_SECONDS && every <= Storage.MAX_REFRESH_SECONDS,
         "key %s: the refresh interval must be 1 minute to 3650 days, got %d s"
@@ -81,10 +81,11 @@ final class CustodyRules {
     if (!key.deleted()) {
       requireResharable(key);
       require(
-          !custody.unlock(RingRecord.SWA).equals(Storage.REQUEST),
+          Feature.ONE_ROUND_REFRESH.in(ring.formatVersion)
+              || !ring.policy.custody().unlock(RingRecord.SWA).equals(Storage.REQUEST),
           ("key %s cannot be refreshed on a schedule while the admin key swa has unlock = request,"
                   + " because nobody would unlock it for the commit: drop the schedule, or choose"
-                  + " arming for swa")
+                  + " arming for swa. To be reminded instead, first run 'countersign ring upgrade --record-version 6'")
               .formatted(key.name()));
     }
   }

@@ -68,6 +68,7 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
         .map(known -> RenewalFindings.of(ring, known, facts.now()))
         .ifPresent(findings::addAll);
 
+    RefreshFindings.of(ring, facts.now()).ifPresent(findings::add);
     UpgradeFindings.of(ring).ifPresent(findings::add);
     findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));
     return new Assessment(shares.map(Shares::margins).orElse(List.of()), findings, parties);

@@ -2,6 +2,8 @@ package io.countersign.coordinator.internal.notice;
 
 import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.custody.DueRefresh;
+import java.time.Instant;
 import java.util.Set;
 
 /**
@@ -46,4 +48,7 @@ public interface ApprovalListener {
 
   /** Reports a pause once when it begins, and once when a quorum ends it. */
   default void pauseChanged(Ring ring, PauseView pause) {}
+
+  /** Reports a refresh that waits for people, every minute while it is due. */
+  default void refreshDue(Ring ring, DueRefresh due, Instant now) {}
 }

@@ -2,6 +2,8 @@ package io.countersign.coordinator.internal.notice;
 
 import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.custody.DueRefresh;
+import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -53,6 +55,11 @@ public final class QueuedListener implements ApprovalListener {
   @Override
   public void pauseChanged(Ring ring, PauseView pause) {
     executor.execute(() -> listener.pauseChanged(ring, pause));
+  }
+
+  @Override
+  public void refreshDue(Ring ring, DueRefresh due, Instant now) {
+    executor.execute(() -> listener.refreshDue(ring, due, now));
   }
 
   private static Thread thread(Runnable work) {

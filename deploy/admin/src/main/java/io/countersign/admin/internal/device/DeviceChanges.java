@@ -7,6 +7,7 @@ import io.countersign.admin.internal.join.WordsCheck;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.time.internal.Durations;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -148,7 +149,7 @@ public record DeviceChanges(RingUpdater updater, Path home, HolderSettings holde
     return updater.apply(current -> order.change(), "no resharing of " + names + " is ordered");
   }
 
-  /** Lets the ring refresh keys by itself at an interval; zero stands for never. */
+  /** Has the ring refresh keys at an interval, or remind people to; zero stands for never. */
   public ChangeResult schedule(List<String> named, boolean all, Duration interval)
       throws IOException, InterruptedException {
     Resharing resharing = new Resharing(updater, home, holders);
@@ -159,7 +160,10 @@ public record DeviceChanges(RingUpdater updater, Path home, HolderSettings holde
         ring -> resharing.order().change(),
         interval.isZero()
             ? "no refresh of " + names + " is scheduled"
-            : "a refresh of %s is scheduled every %s".formatted(names, Durations.text(interval)));
+            : "a refresh of %s is scheduled every %s".formatted(names, Durations.text(interval))
+                + (ReshareOrder.onlyReminds(updater.ring().policy().custody())
+                    ? "; the admin key is locked, so the ring reminds you when to run 'countersign key refresh'"
+                    : ""));
   }
 
   /** Parses the interval of a schedule; zero stands for never. */

@@ -4,6 +4,7 @@ import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,11 +29,13 @@ public record PendingRefreshes(Path directory, Clock clock) {
 
   /**
    * Returns true if a refresh of the key was begun, the key has other shares now, and the ring has
-   * no more records than that took. After further ones, there may be a new reason to refresh.
+   * no more records than that took. After further ones, or once the next is due, there may be a new
+   * reason to refresh.
    */
   public boolean isDone(Ring ring, Ring.KeySet key) throws IOException {
     Path file = file(key);
     if (!Files.exists(file)
+        || ReshareOrder.nextRefresh(ring, key).filter(clock.instant()::isAfter).isPresent()
         || Files.getLastModifiedTime(file).toInstant().plus(REPETITION).isBefore(clock.instant())) {
       return false;
     }

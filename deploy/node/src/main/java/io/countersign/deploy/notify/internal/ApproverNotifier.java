@@ -12,12 +12,18 @@ import io.countersign.deploy.config.NotifyConfig;
 import io.countersign.deploy.notify.internal.ReleaseNotices.Draft;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.custody.DueRefresh;
+import io.countersign.protocol.internal.pause.Resumers;
+import io.countersign.protocol.internal.unlock.AdvanceUnlock;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +34,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +55,11 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
 
   /** The longest time for which a batch's notice waits for the rest of its release. */
   private static final int RELEASE_SECONDS = 20;
+
+  private static final Duration REFRESH_REMINDER = Duration.ofDays(7);
+
+  /** The end of the week, in seconds since 1970, whose reminder of a refresh was last queued. */
+  private final AtomicLong remindedUntil = new AtomicLong();
 
   private final ReleaseNotices releases = new ReleaseNotices(this::sendLater);
   private final Path directory;
@@ -91,7 +103,11 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
   }
 
   @Override
-  public void waiting(AnnouncedRequest request, Announcement announcement) {
+  public void waiting(AnnouncedRequest request, Announcement all) {
+    Announcement announcement = withoutToldOfChange(request, all);
+    if (announcement.people().isEmpty() && !all.people().isEmpty()) {
+      return;
+    }
     // With reminders off, one becomes a first notice, for those who never got that.
     Announcement first = new Announcement(announcement.people(), 0, announcement.mayBeRepeat());
     dispatch(
@@ -113,6 +129,9 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
 
   @Override
   public void ended(AnnouncedRequest request, String state, String reason) {
+    if (AdvanceUnlock.sequence(request.signed().request()).isPresent()) {
+      return; // Its change has a notice of its own.
+    }
     dispatch(
         config ->
             submit(
@@ -134,6 +153,44 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
             messages(config, notice, id)
                 .forEach(
                     one -> offer(queue("pause-" + one.channel()), one.where(), one.delivery())));
+  }
+
+  /** Sends one reminder a week. Every coordinator derives the same id for it. */
+  @Override
+  public void refreshDue(Ring ring, DueRefresh due, Instant now) {
+    long weeks = Duration.between(due.since(), now).dividedBy(REFRESH_REMINDER);
+    long until = due.since().plus(REFRESH_REMINDER.multipliedBy(weeks + 1)).getEpochSecond();
+    UUID id = UUID.nameUUIDFromBytes((ring.genesis().hex() + until).getBytes(UTF_8));
+    dispatch(
+        config -> {
+          if (remindedUntil.getAndSet(until) != until) {
+            messages(config, Notice.ofRefresh(ring, due), id)
+                .forEach(message -> sendOnce(message, until, ring.genesis()));
+          }
+        });
+  }
+
+  private void sendOnce(Message message, long expiry, Octets subject) {
+    String receipt = message.channel() + " " + message.where();
+    if (!receipts.of(expiry, subject).contains(receipt)) {
+      offer(
+          queue(message.channel()),
+          message.where(),
+          () -> {
+            message.delivery().attempt();
+            receipts.add(expiry, subject, List.of(receipt));
+          });
+    }
+  }
+
+  /** Leaves out the administrators while their decision on a change covers the request. */
+  private static Announcement withoutToldOfChange(AnnouncedRequest request, Announcement all) {
+    if (!AdvanceUnlock.isEarly(request.ring(), request.signed().request())) {
+      return all;
+    }
+    var people = new TreeMap<>(all.people());
+    people.values().removeAll(new Resumers(request.ring(), RingRecord.SWA, Instant.EPOCH).people());
+    return new Announcement(people, all.reminder(), all.mayBeRepeat());
   }
 
   Draft draft(NotifyConfig config, AnnouncedRequest request, Announcement announcement)

@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.custody.DueRefresh;
 import io.countersign.protocol.evidence.internal.form.MayLack;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.internal.pause.Pause;
@@ -23,12 +24,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A notification about a request or a pause: the body of a webhook post, and the source of a mail
- * or chat message. It never holds the document.
+ * A notification about a request, a pause or a due refresh: the body of a webhook post, and the
+ * source of a mail or chat message. It never holds the document.
  *
  * @param v the format version, 1
  * @param event {@code request.waiting}, {@code request.reminder}, {@code request.refusal}, {@code
- *     request.ended}, {@code pause.started}, {@code pause.ended} or {@code test}
+ *     request.ended}, {@code pause.started}, {@code pause.ended}, {@code refresh.due} or {@code
+ *     test}
  * @param request the request's id
  * @param name the document's name, which the requester chose
  * @param validUntil the end of the request's validity, in ISO 8601
@@ -73,6 +75,7 @@ public record Notice(
   static final String REMINDER = "request.reminder";
   static final String REFUSAL = "request.refusal";
   static final String ENDED = "request.ended";
+  static final String REFRESH_DUE = "refresh.due";
   static final String TEST = "test";
 
   /** The fields of a {@link PauseView} that a notice has. The time is in ISO 8601. */
@@ -187,6 +190,32 @@ public record Notice(
         null,
         new PauseFacts(
             view.id(), view.scope(), view.person(), issued.toString(), view.resumedBy()));
+  }
+
+  /** Returns the reminder of a refresh, for the administrators. */
+  static Notice ofRefresh(Ring ring, DueRefresh due) {
+    List<String> people =
+        new Resumers(ring, RingRecord.SWA, Instant.EPOCH).people().stream().sorted().toList();
+    return new Notice(
+        1,
+        REFRESH_DUE,
+        ring.name(),
+        "",
+        "",
+        "",
+        "",
+        "",
+        people,
+        "",
+        "A refresh is due for " + due.text(),
+        "",
+        Map.of(),
+        Map.of(),
+        "",
+        "",
+        null,
+        null,
+        null);
   }
 
   /** Returns this notice of one batch, widened to others of its release. */

@@ -43,6 +43,11 @@ final class NoticeText {
                   + (notice.reason().isEmpty() ? "none given" : Remarks.quoted(notice.reason()))),
           "Your console and 'countersign inbox' show what is paused now.");
     }
+    if (notice.event().equals(Notice.REFRESH_DUE)) {
+      return List.of(
+          "One administrator of ring %s runs 'countersign key refresh --all', and the approvers then decide."
+              .formatted(notice.ring()));
+    }
     if (notice.event().equals(Notice.TEST)) {
       return List.of("Ring %s will write here when a request waits.".formatted(notice.ring()));
     }

@@ -3,6 +3,7 @@ package io.countersign.deploy.notify.internal;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -33,8 +34,12 @@ final class Receipts {
     this.clock = clock;
   }
 
-  synchronized Set<String> of(SignedRequest request) {
-    Path file = file(request);
+  Set<String> of(SignedRequest request) {
+    return of(request.request().notAfter(), request.id());
+  }
+
+  synchronized Set<String> of(long expiry, Octets id) {
+    Path file = file(expiry, id);
     try {
       return Files.exists(file) ? Set.copyOf(Files.readAllLines(file)) : Set.of();
     } catch (IOException e) {
@@ -43,8 +48,12 @@ final class Receipts {
     }
   }
 
-  synchronized void add(SignedRequest request, List<String> receipts) {
-    Path file = file(request);
+  void add(SignedRequest request, List<String> receipts) {
+    add(request.request().notAfter(), request.id(), receipts);
+  }
+
+  synchronized void add(long expiry, Octets id, List<String> receipts) {
+    Path file = file(expiry, id);
     try {
       if (!Files.exists(file)) {
         Files.createDirectories(folder, FileAccess.privateDirectory(folder));
@@ -56,8 +65,8 @@ final class Receipts {
     }
   }
 
-  private Path file(SignedRequest request) {
-    return folder.resolve(request.request().notAfter() + "-" + request.id().hex());
+  private Path file(long expiry, Octets id) {
+    return folder.resolve(expiry + "-" + id.hex());
   }
 
   private void deleteExpired() throws IOException {

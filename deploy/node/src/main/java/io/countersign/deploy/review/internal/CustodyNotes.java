@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.evidence.internal.change.AffectedKeys;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
+import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.thresholdrsa.Family;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -79,7 +80,9 @@ final class CustodyNotes {
     String name = key.name();
     boolean ordered = is.reshare(name).isPresent() && !is.reshare(name).equals(was.reshare(name));
     boolean scheduled =
-        is.storage(name).refreshEvery() != 0 && was.storage(name).refreshEvery() == 0;
+        is.storage(name).refreshEvery() != 0
+            && was.storage(name).refreshEvery() == 0
+            && !ReshareOrder.onlyReminds(is);
     if (!ordered && !scheduled) {
       return;
     }

@@ -14,6 +14,7 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.change.ChangedApprovers;
+import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.limits.LimitText;
 import io.countersign.protocol.internal.link.RetiredLinkKeys;
 import io.countersign.protocol.internal.policy.RuleText;
@@ -458,7 +459,11 @@ final class Entries {
           .put("unlock", storage.unlock().equals(Custody.Storage.FILE) ? "" : storage.unlock())
           .put(
               "refresh schedule",
-              every == 0 ? "" : "every " + Durations.text(Duration.ofSeconds(every)));
+              every == 0
+                  ? ""
+                  : "every "
+                      + Durations.text(Duration.ofSeconds(every))
+                      + (ReshareOrder.onlyReminds(custody) ? ", as a reminder" : ""));
     }
     custody.copies().forEach(this::copy);
     for (Custody.Restore restore : custody.restores()) {

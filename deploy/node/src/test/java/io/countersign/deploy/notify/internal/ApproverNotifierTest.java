@@ -20,6 +20,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.custody.DueRefresh;
 import io.countersign.protocol.evidence.internal.oidc.JobBinding;
 import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.policy.ReleasePart;
@@ -142,6 +143,26 @@ class ApproverNotifierTest {
         }
         """
             .formatted(smtp.getSmtp().getPort(), security));
+  }
+
+  @Test
+  void remindsOfARefreshOnceAWeekAcrossRestarts() throws Exception {
+    configureMail("none");
+    TestPeople people = new TestPeople(RING);
+    Ring ring = RING.freshRing();
+    people.take(ring, people.handOver(ring, "ada", "zoe"));
+    DueRefresh due = new DueRefresh(List.of("main"), Instant.EPOCH);
+
+    for (int day : List.of(0, 6, 7)) {
+      try (var restarted = new ApproverNotifier(directory, "test", CLOCK, List.of())) {
+        restarted.refreshDue(ring, due, Instant.EPOCH.plus(Duration.ofDays(day)));
+        assertThat(smtp.waitForIncomingEmail(60_000, 1 + day / 7)).isTrue();
+      }
+    }
+
+    assertThat(smtp.getReceivedMessages()).hasSize(2);
+    assertThat(smtp.getReceivedMessages()[0].getContent().toString())
+        .contains("due for key main, since 1970-01-01", "countersign key refresh --all");
   }
 
   @Test

@@ -43,7 +43,7 @@ public final class RefreshCommand implements Callable<Integer> {
       paramLabel = "DURATION",
       description =
           "Instead of refreshing now, let the ring refresh by itself at this interval, such as 90d;"
-              + " or never.")
+              + " or never. If the admin key has unlock = request, the ring reminds you instead.")
   private Optional<String> every = Optional.empty();
 
   @Option(

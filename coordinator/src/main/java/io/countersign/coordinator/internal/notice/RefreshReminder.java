@@ -1,0 +1,32 @@
+package io.countersign.coordinator.internal.notice;
+
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.Behaviors;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.custody.DueRefresh;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+
+/** The actor that tells a listener of a {@link DueRefresh}, while its coordinator serves. */
+public final class RefreshReminder {
+  /** The actor's only message, which its timer sends. */
+  public record Tick() {}
+
+  private RefreshReminder() {}
+
+  public static Behavior<Tick> create(Ring ring, InstantSource clock, ApprovalListener listener) {
+    return Behaviors.withTimers(
+        timers -> {
+          timers.startTimerWithFixedDelay(new Tick(), Duration.ofMinutes(1));
+          return Behaviors.receiveMessage(
+              tick -> {
+                Ring current = ring.snapshot();
+                Instant now = clock.instant();
+                DueRefresh.of(current, now)
+                    .ifPresent(due -> listener.refreshDue(current, due, now));
+                return Behaviors.same();
+              });
+        });
+  }
+}
