@@ -41,7 +41,7 @@ export async function unlocksOf({ inbox, opened: { request, content, view } }, o
       if (part.opened.objection) throw part.opened.objection;
       const devices = shaped('unlock:document', unlock.devices, [String]).join(', ');
       found.parts.push(part);
-      found.lines.push(`Approving also unlocks key ${asked.key} at ${devices}, only for this change’s resharing and for at most an hour.`);
+      found.lines.push(`Approving also unlocks key ${asked.key} at ${devices}, only for this change’s resharing.`);
     } catch (error) {
       found.lines.push(`Approving does not unlock key ${key}: ${refusalOf(error)}.`);
     }

@@ -22,6 +22,6 @@ final class RefreshFindings {
                     "refresh",
                     Finding.State.ADVICE,
                     "is due for " + due.text(),
-                    Step.run("key", "refresh", "--all").administered()));
+                    Step.run("key", "refresh", "--all", "--card", "CARD").administered()));
   }
 }

@@ -34,7 +34,7 @@ class RefreshFindingsTest {
 
     assertThat(RefreshFindings.of(ring, due.minusSeconds(1))).isEmpty();
     assertThat(RefreshFindings.of(ring, due).orElseThrow().cure().get(0).command())
-        .containsExactly("key", "refresh", "--all");
+        .containsExactly("key", "refresh", "--all", "--card", "CARD");
     assertThat(ReshareOrder.pending(ring, due)).isEmpty();
 
     people.take(ring, RingChange.of(ring).refresh(RingRecord.SWA));

@@ -55,9 +55,7 @@ final class OrderUnlocks {
                       .formatted(key));
         }
       } catch (ApiException e) {
-        if (!e.refused()) {
-          throw e;
-        }
+        // A full queue keeps a place for the record, so no failure here may stop the change.
         session
             .listener()
             .progress(

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 public final class ChangeUnlocks {
   private record Part(Approver seat, Approver.VerifiedRequest asked, UnlockDocument document) {
     String line() {
-      return "also unlocks key %s at %s, only for this change's resharing and for at most an hour"
+      return "also unlocks key %s at %s, only for this change's resharing"
           .formatted(document.key(), String.join(", ", document.devices()));
     }
   }

@@ -45,7 +45,7 @@ final class NoticeText {
     }
     if (notice.event().equals(Notice.REFRESH_DUE)) {
       return List.of(
-          "One administrator of ring %s runs 'countersign key refresh --all', and the approvers then decide."
+          "One administrator of ring %s runs 'countersign key refresh --all --card CARD', and the approvers then decide."
               .formatted(notice.ring()));
     }
     if (notice.event().equals(Notice.TEST)) {
