@@ -23,10 +23,11 @@ page_read() {
     fi
   done < <(console_lines "$1" | page_variant)
 }
+page_close() { places=() commands=() shown=() followed=(); }
 # page_turn PAGE: goes on to another page, once all of this one has been followed.
 page_turn() {
   require_followed
-  places=() commands=() shown=() followed=()
+  page_close
   page_read "$1"
 }
 index_of() {

@@ -1,47 +1,12 @@
 # shellcheck shell=bash disable=SC2154 # sites.sh sets the variables.
 # Makes a ring of sites.sh with a party of each kind, and uses all its keys. Beside the guide's parties it has the approvers' node vault
 # at ams, which holds Eve's card, and the crypto service crypto at par. The key main is locked, and ca is a certificate authority.
-
-# The two people who approve.
-approvers=(ben cy)
-typed_log=$work/typed.log
-: >"$work/approved"
+# shellcheck source=sites-typed.sh
+. "$(dirname "${BASH_SOURCE[0]}")/sites-typed.sh"
 
 hand_out_connection() {
   cmp -s "$(host_path ada /home/user/team.connection)" "$(host_path eve /home/user/team.connection)" || send ada team.connection ben cy dee eve
 }
-# Approves the requests that the running command has made.
-approve_printed() {
-  local id person approving
-  grep -aoP 'request \K[0-9a-f]{64}' "$typed_log" | uniq | grep -vxFf "$work/approved" >"$typed_log.ids" || return 0
-  hand_out_connection
-  while read -r -u 5 id; do
-    echo "$id" >>"$work/approved"
-    approving=()
-    for person in "${approvers[@]}"; do
-      in_terminal "$person" "countersign approve $id --card $person.card --connection team.connection" "$typed_log.$person" &
-      approving+=("$!")
-    done
-    for person in "${!approving[@]}"; do
-      wait "${approving[person]}" || say "${approvers[person]} could not approve: $(tail -n 3 "$typed_log.${approvers[person]}")"
-    done
-  done 5<"$typed_log.ids"
-}
-# try_typed HOST COMMAND: runs it in a terminal while people approve what it asks for, and returns its exit code.
-try_typed() {
-  local running_command
-  : >"$typed_log"
-  in_terminal "$1" "$2" "$typed_log" &
-  running_command=$!
-  while kill -0 "$running_command" 2>/dev/null; do
-    approve_printed
-    sleep 0.2
-  done
-  approve_printed
-  [ -z "${VERBOSE:-}" ] || sed "s/^/   $1 | /" "$typed_log"
-  wait "$running_command"
-}
-typed() { try_typed "$@" || fail "exit $? of '$2' at $1: $(tail -n 15 "$typed_log")"; }
 
 # add_node HOST NAME NEW_OPTIONS [ADD_OPTIONS]
 add_node() {
