@@ -20,6 +20,7 @@ import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.key.Contributions;
 import io.countersign.protocol.internal.ed25519.NonceCommitment;
 import io.countersign.protocol.internal.ed25519.Point;
+import io.countersign.protocol.internal.pause.PauseMessage;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.reshare.internal.Run;
 import io.countersign.protocol.reshare.internal.SignedDealing;
@@ -112,6 +113,10 @@ final class HostileCoordinator implements Network.Interceptor {
     names.removeIf(name -> ring.revokes(name) || KeyEpochs.absent(ring, key).contains(name));
     Collections.shuffle(names, random);
     return names;
+  }
+
+  void tellHolders(String key, PauseMessage message) {
+    holders(key).forEach(device -> ask(device, DeviceProtocol.enclose(message)));
   }
 
   /**

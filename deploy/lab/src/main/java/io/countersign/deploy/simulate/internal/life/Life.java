@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * One deterministic life of a ring of people. The seed draws its administration together with its
  * faults, and perhaps a hostile coordinator. People approve every record, and the ring signs it.
  * After every event the ring's assessment must be true. In the end the faults stop, and only its
- * cures are carried out. The document key must then sign and the record must change (I9), unless a
+ * cures are carried out. Every pause must then end, the document key must sign and the record must change (I9), unless a
  * change named their loss.
  */
 public final class Life {
@@ -92,6 +92,9 @@ public final class Life {
     LOSE_CUSTODIAN(0),
     REPLACE_BACKED_UP(0),
     STRAND_LOCK_AND_LOSE_DEVICE(0),
+    // Never drawn: Plan.withPauses adds them.
+    PAUSE(0),
+    RESUME(0),
     // The rest need a hostile coordinator.
     COMMIT_TWICE(4),
     WITHHOLD_RECORD(2),
@@ -123,12 +126,24 @@ public final class Life {
       boolean faulty = random.nextInt(4) != 0;
       int version = random.nextBoolean() ? AccessPolicy.RECORD_VERSION : Versions.PROOFS;
       if (random.nextBoolean()) {
-        List<Event> rare = Stream.of(Event.values()).filter(event -> event.weight == 0).toList();
+        List<Event> rare = Stream.of(Event.values()).filter(event -> event.weight == 0 && event.compareTo(Event.PAUSE) < 0).toList();
         events.set(1 + random.nextInt(EVENTS - 1), rare.get(random.nextInt(rare.size())));
       }
       // Not a draw, so that the seeds of known faults keep their lives.
       boolean latest = seed % 9 >= 7;
-      return new Plan(shape, latest ? Versions.DEFAULT_RECORDS : version, hostile, faulty, events);
+      var plan = new Plan(shape, latest ? Versions.DEFAULT_RECORDS : version, hostile, faulty, events);
+      return seed % 9 == 7 ? plan.withPauses(random) : plan;
+    }
+
+    /** Returns this plan with an early pause, and then a second one and a resumption in any order. */
+    private Plan withPauses(Random random) {
+      List<Event> all = new ArrayList<>(events);
+      int first = random.nextInt(EVENTS / 2);
+      all.add(first, Event.PAUSE);
+      for (Event later : List.of(Event.RESUME, Event.PAUSE)) {
+        all.add(first + 1 + random.nextInt(all.size() - first), later);
+      }
+      return new Plan(shape, Feature.PAUSES.version(), hostile, faulty, all);
     }
   }
 
@@ -174,6 +189,7 @@ public final class Life {
   private final Operator operator;
   private final Keeping keeping;
   private final Crls crls;
+  private final Pausing pausing;
   private final Nemesis nemesis;
   private final Random random;
 
@@ -187,6 +203,7 @@ public final class Life {
     operator = new Operator(cast, examiner, new Commands(cast, staffing));
     keeping = new Keeping(cast, operator);
     crls = new Crls(cast);
+    pausing = new Pausing(cast, plan.hostile());
     nemesis = new Nemesis(world, cast.site().network, cast.site().nodes, List.of());
     random = world.random("life");
   }
@@ -241,7 +258,7 @@ public final class Life {
     var plan =
         new Plan(
             drawn.shape(),
-            Versions.DEFAULT_RECORDS,
+            Math.max(drawn.version(), Versions.DEFAULT_RECORDS),
             drawn.hostile(),
             drawn.faulty(),
             drawn.events());
@@ -262,6 +279,7 @@ public final class Life {
         if (!cast.administrator().forfeited().isEmpty()) {
           break; // The other events need both keys.
         }
+        pausing.tryToSign();
         examine();
       }
       finish();
@@ -276,7 +294,7 @@ public final class Life {
     if (margin == 0 || (margin > 0 && random.nextInt(SIGNING_ONE_IN) == 0)) {
       require(
           () ->
-              cast.requester().sign(cast.requester().document())
+              pausing.isPaused() ||               cast.requester().sign(cast.requester().document())
                   || Examiner.margin(examiner.examine(), Client.KEY).orElseThrow() < 0,
           () ->
               "has a margin of %d, and cannot sign: %s"
@@ -323,6 +341,8 @@ public final class Life {
         keeping.backUp();
         keeping.replaceDevice();
       }
+      case PAUSE -> pausing.pause();
+      case RESUME -> pausing.resume();
       case COMMIT_TWICE -> commitTwice();
       case WITHHOLD_RECORD -> withholdRecord();
       case FORGET_REVOCATION -> crls.revokeAndForget();
@@ -393,6 +413,8 @@ public final class Life {
             operator.cureAll()
                 && cast.administrator().changeAlone("changes a title", this::retitle),
         () -> "cannot change its record: " + requester.lastState());
+    pausing.tryToSign();
+    require(pausing::resume, () -> "cannot end its pauses: " + pausing.left());
     if (!cast.machines().ring().key(Client.KEY).orElseThrow().deleted()) {
       require(
           () -> requester.sign(requester.document()),

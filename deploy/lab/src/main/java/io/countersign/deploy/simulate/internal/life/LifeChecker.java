@@ -38,6 +38,7 @@ final class LifeChecker implements QuorumWatch {
 
   private final Trace trace;
   private final Timeline timeline;
+  private final PauseChecker pauses;
   private final List<Ring> rings = new ArrayList<>();
   private final Map<String, Given> given = new HashMap<>();
   private final Map<String, Integer> recordOf = new HashMap<>();
@@ -65,7 +66,12 @@ final class LifeChecker implements QuorumWatch {
   LifeChecker(World world) {
     this.trace = world.trace();
     this.timeline = world.timeline();
+    this.pauses = new PauseChecker(trace);
     rings.add(world.known().ring());
+  }
+
+  PauseChecker pauses() {
+    return pauses;
   }
 
   void signs(String approval, Given what) {
@@ -101,6 +107,7 @@ final class LifeChecker implements QuorumWatch {
   /** Called when a device is put back to an older copy, which may lack signed revocations. */
   void restored(String device) {
     revoked.removeIf(key -> key.startsWith(device + " "));
+    pauses.restored(device);
   }
 
   /** Returns the digests of the records of this number that a device has partially signed. */
@@ -118,6 +125,7 @@ final class LifeChecker implements QuorumWatch {
       }
       case "node-record-taken" -> applies(node, (int) LogRecord.ofLine(line).number("sequence"));
       case "revocation" -> revoked.add(node + " " + LogRecord.ofLine(line).text("certificate"));
+      case "pause" -> pauses.logged(node, LogRecord.ofLine(line).text("pause"));
       case "vote" -> {
         LogRecord vote = LogRecord.ofLine(line);
         votes.put(node + " " + vote.text("header"), vote);
@@ -200,6 +208,8 @@ final class LifeChecker implements QuorumWatch {
     long decided = release.at().minus(timeline.justSkipped()).getEpochSecond() - LOG_DELAY_SECONDS;
     long at = renews ? 0 : decided;
     int record = recordOf.getOrDefault(device, 0);
+    int threshold = rings.get(record).key(request.key()).orElseThrow().record().threshold();
+    pauses.released(device, release.text("header"), request, threshold);
     if (rings.stream()
         .skip(record)
         .noneMatch(ring -> isQuorum(ring, request.key(), device, approvals, at))) {
