@@ -49,6 +49,7 @@ nav:
       - guides/upgrade.md
       - guides/back-up-and-restore.md
       - guides/replace-a-device.md
+      - guides/after-a-theft.md
   - Reference:
       - reference/glossary.md
       - Set up:
