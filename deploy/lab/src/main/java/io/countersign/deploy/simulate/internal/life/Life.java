@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * One deterministic life of a ring of people. The seed draws its administration together with its
  * faults, and perhaps a hostile coordinator. People approve every record, and the ring signs it.
  * After every event the ring's assessment must be true. In the end the faults stop, and only its
- * cures are carried out. Every pause must then end, the document key must sign and the record must change (I9), unless a
- * change named their loss.
+ * cures are carried out. Every pause must then end, the document key must sign and the record must
+ * change (I9), unless a change named their loss.
  */
 public final class Life {
   private static final int EVENTS = 7;
@@ -126,16 +126,22 @@ public final class Life {
       boolean faulty = random.nextInt(4) != 0;
       int version = random.nextBoolean() ? AccessPolicy.RECORD_VERSION : Versions.PROOFS;
       if (random.nextBoolean()) {
-        List<Event> rare = Stream.of(Event.values()).filter(event -> event.weight == 0 && event.compareTo(Event.PAUSE) < 0).toList();
+        List<Event> rare =
+            Stream.of(Event.values())
+                .filter(event -> event.weight == 0 && event.compareTo(Event.PAUSE) < 0)
+                .toList();
         events.set(1 + random.nextInt(EVENTS - 1), rare.get(random.nextInt(rare.size())));
       }
       // Not a draw, so that the seeds of known faults keep their lives.
       boolean latest = seed % 9 >= 7;
-      var plan = new Plan(shape, latest ? Versions.DEFAULT_RECORDS : version, hostile, faulty, events);
+      var plan =
+          new Plan(shape, latest ? Versions.DEFAULT_RECORDS : version, hostile, faulty, events);
       return seed % 9 == 7 ? plan.withPauses(random) : plan;
     }
 
-    /** Returns this plan with an early pause, and then a second one and a resumption in any order. */
+    /**
+     * Returns this plan with an early pause, and then a second one and a resumption in any order.
+     */
     private Plan withPauses(Random random) {
       List<Event> all = new ArrayList<>(events);
       int first = random.nextInt(EVENTS / 2);
@@ -294,7 +300,8 @@ public final class Life {
     if (margin == 0 || (margin > 0 && random.nextInt(SIGNING_ONE_IN) == 0)) {
       require(
           () ->
-              pausing.isPaused() ||               cast.requester().sign(cast.requester().document())
+              pausing.isPaused()
+                  || cast.requester().sign(cast.requester().document())
                   || Examiner.margin(examiner.examine(), Client.KEY).orElseThrow() < 0,
           () ->
               "has a margin of %d, and cannot sign: %s"

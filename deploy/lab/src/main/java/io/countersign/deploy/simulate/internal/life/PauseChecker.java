@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks that a {@link Life} signs nothing that is paused (I2). A pause binds a device from its log entry on, and the ring once it is called stopped, until a quorum of people has signed its end.
+ * Checks that a {@link Life} signs nothing that is paused (I2). A pause binds a device from its log
+ * entry on, and the ring once it is called stopped, until a quorum of people has signed its end.
  */
 final class PauseChecker {
   private final Trace trace;
@@ -85,11 +86,17 @@ final class PauseChecker {
         continue;
       }
       if (one.devices.contains(device)) {
-        trace.broken("I2", device, "signs %s after it logged that %s".formatted(request.name(), one.pause.describe()));
+        trace.broken(
+            "I2",
+            device,
+            "signs %s after it logged that %s".formatted(request.name(), one.pause.describe()));
       } else if (one.stopped) {
         Set<String> signers = one.signers.computeIfAbsent(header, unused -> new TreeSet<>());
         if (signers.add(device) && signers.size() >= threshold) {
-          trace.broken("I2", request.name(), "is signed by %s although %s is stopped".formatted(signers, one.pause.target()));
+          trace.broken(
+              "I2",
+              request.name(),
+              "is signed by %s although %s is stopped".formatted(signers, one.pause.target()));
         }
       }
     }

@@ -24,7 +24,10 @@ final class Pausing {
 
   private static final Duration STORING = Duration.ofSeconds(3);
   private static final List<Target> TARGETS =
-      List.of(new Target(Pause.KEY, Client.KEY), new Target(Pause.REQUESTER, Client.NAME), new Target(Pause.RING, ""));
+      List.of(
+          new Target(Pause.KEY, Client.KEY),
+          new Target(Pause.REQUESTER, Client.NAME),
+          new Target(Pause.RING, ""));
 
   private final Life.Cast cast;
   private final World world;
@@ -43,13 +46,24 @@ final class Pausing {
     this.random = world.random("pausing");
   }
 
-  /** Has one person pause. A hostile coordinator then presents that person's consent twice, as a quorum that resumes. */
+  /**
+   * Has one person pause. A hostile coordinator then presents that person's consent twice, as a
+   * quorum that resumes.
+   */
   void pause() {
     SimulatedCard card = cards().get(0);
     Target target = TARGETS.get(random.nextInt(TARGETS.size()));
     Pause terms;
     try {
-      terms = Pause.of(cast.machines().ring(), card.name(), target.scope(), target.name(), "", world.now(), "%032x".formatted(signed.size()));
+      terms =
+          Pause.of(
+              cast.machines().ring(),
+              card.name(),
+              target.scope(),
+              target.name(),
+              "",
+              world.now(),
+              "%032x".formatted(signed.size()));
     } catch (EvidenceException refused) {
       world.trace().say(card.name(), "cannot pause: " + refused.check());
       return;
@@ -61,25 +75,36 @@ final class Pausing {
     cast.calls().runFor(STORING);
     if (hostile) {
       String consent = consent(card, List.of(pause.id()));
-      cast.impostor().tellHolders(Client.KEY, new PauseMessage.End(pause.text(), List.of(consent, consent)));
+      cast.impostor()
+          .tellHolders(Client.KEY, new PauseMessage.End(pause.text(), List.of(consent, consent)));
     }
   }
 
-  /** Asks for a signature with all approvals while a pause is in force, through each coordinator. */
+  /**
+   * Asks for a signature with all approvals while a pause is in force, through each coordinator.
+   */
   void tryToSign() {
     if (!isPaused()) {
       return;
     }
-    inForce().stream().filter(view -> view.state().equals(PauseView.STOPPED)).forEach(view -> checker.stopped(view.id()));
+    inForce().stream()
+        .filter(view -> view.state().equals(PauseView.STOPPED))
+        .forEach(view -> checker.stopped(view.id()));
     cast.requester().sign(cast.requester().document());
     if (hostile) {
       Errand document = cast.requester().document();
-      List<String> approvals = cast.people().actors().stream().flatMap(actor -> cast.people().approveAside(document, actor).stream()).toList();
+      List<String> approvals =
+          cast.people().actors().stream()
+              .flatMap(actor -> cast.people().approveAside(document, actor).stream())
+              .toList();
       cast.impostor().sign(document, approvals, cast.impostor().holders(Client.KEY));
     }
   }
 
-  /** Has a bare quorum resume every pause, and returns true if none is left. A hostile coordinator then replays the ended ones. */
+  /**
+   * Has a bare quorum resume every pause, and returns true if none is left. A hostile coordinator
+   * then replays the ended ones.
+   */
   boolean resume() {
     if (!isPaused()) {
       return true;
@@ -92,7 +117,8 @@ final class Pausing {
     }
     if (hostile) {
       cast.calls().runFor(STORING);
-      pauses.forEach(view -> cast.impostor().tellHolders(Client.KEY, new PauseMessage.Hold(view.pause(), "")));
+      pauses.forEach(
+          view -> cast.impostor().tellHolders(Client.KEY, new PauseMessage.Hold(view.pause(), "")));
     }
     cast.calls().runFor(SPREADING);
     return !isPaused();
@@ -105,28 +131,41 @@ final class Pausing {
 
   /** Returns the state of each pause that has not ended. */
   List<String> left() {
-    return inForce().stream().map(view -> "%s, resumed by %s, unconfirmed by %s".formatted(view.state(), view.resumedBy(), view.missing())).toList();
+    return inForce().stream()
+        .map(
+            view ->
+                "%s, resumed by %s, unconfirmed by %s"
+                    .formatted(view.state(), view.resumedBy(), view.missing()))
+        .toList();
   }
 
   private List<PauseView> inForce() {
-    return board().views().stream().filter(view -> !view.state().equals(PauseView.RESUMED)).toList();
+    return board().views().stream()
+        .filter(view -> !view.state().equals(PauseView.RESUMED))
+        .toList();
   }
 
   private String consent(SimulatedCard card, List<String> pauses) {
     pauses.forEach(id -> checker.resumes(card.name(), id));
-    return Resume.of(cast.machines().ring(), card.name(), pauses, List.of(), List.of(), world.now()).sign(card.serial(), card::sign);
+    return Resume.of(cast.machines().ring(), card.name(), pauses, List.of(), List.of(), world.now())
+        .sign(card.serial(), card::sign);
   }
 
   private void submit(SimulatedCard card, String does, Supplier<CompletableFuture<Boolean>> call) {
     if (awaitCoordinator()) {
-      CompletableFuture<String> answer = call.get().thenApply(stored -> stored ? "stored" : "busy").exceptionally(Throwable::toString);
+      CompletableFuture<String> answer =
+          call.get()
+              .thenApply(stored -> stored ? "stored" : "busy")
+              .exceptionally(Throwable::toString);
       cast.calls().await(answer::isDone, STORING);
       world.trace().say(card.name(), does + ": " + answer.getNow("no answer"));
     }
   }
 
   private boolean awaitCoordinator() {
-    return cast.calls().await(() -> cast.site().coordinator.api().isPresent() && board().book().isRead(), SPREADING);
+    return cast.calls()
+        .await(
+            () -> cast.site().coordinator.api().isPresent() && board().book().isRead(), SPREADING);
   }
 
   /** Returns the people's cards in a random order. */

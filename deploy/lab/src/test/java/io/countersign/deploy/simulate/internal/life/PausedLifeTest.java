@@ -32,7 +32,8 @@ class PausedLifeTest {
   @Test
   @Tag("slow")
   void aPauseThatABackupBringsBackEndsAgain() {
-    assertStopsAndResumes(live(Event.PAUSE, Event.BACK_UP, Event.RESUME, Event.RESTORE, Event.REPLACE_CARDS));
+    assertStopsAndResumes(
+        live(Event.PAUSE, Event.BACK_UP, Event.RESUME, Event.RESTORE, Event.REPLACE_CARDS));
   }
 
   @ParameterizedTest
