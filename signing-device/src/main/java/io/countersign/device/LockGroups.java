@@ -2,10 +2,12 @@ package io.countersign.device;
 
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.access.UnlockHint;
 import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.internal.unlock.UnlockGroup;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -61,12 +63,15 @@ final class LockGroups {
     if (keepers.equals(present)) {
       return "";
     }
-    long left = present.cards().stream().filter(keepers.cards()::contains).count();
+    List<String> left = present.namesAlsoIn(keepers);
     return keepers
         .obstacle()
         .map(why -> "the lock cannot follow the record: " + why)
         .orElse(
-            "the lock is for earlier cards, of which %d are in force and %d needed: run 'countersign key unlock %s'"
-                .formatted(left, present.need(), key));
+            "the lock is for earlier cards, of which %d are in force and %d needed: %s"
+                .formatted(
+                    left.size(),
+                    present.need(),
+                    UnlockHint.of(setup.ring(), key, left, present.need())));
   }
 }

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.Custody.Storage;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.access.UnlockHint;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
@@ -448,11 +449,13 @@ final class ShareLock implements AutoCloseable {
   }
 
   private RefusalException locked(String check) {
+    Keepers lock = file.group().keepers();
+    List<String> cards = lock.namesAlsoIn(Keepers.of(setup.ring(), key, setup.device()));
     return new RefusalException(
         Code.NOT_READY,
         check,
-        "key %s is locked at %s: run 'countersign key unlock %s'"
-            .formatted(key, setup.device(), key));
+        "key %s is locked at %s: %s"
+            .formatted(key, setup.device(), UnlockHint.of(setup.ring(), key, cards, lock.need())));
   }
 
   private static LogEntry entry(String kind, UnlockGroup group) {

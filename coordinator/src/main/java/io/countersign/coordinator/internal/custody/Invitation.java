@@ -164,18 +164,19 @@ final class Invitation {
   }
 
   List<CustodyView.Wait> waits(Turn turn) {
-    return missing(turn).stream().map(d -> turn.absence(d).orElseGet(() -> whyNot(d))).toList();
+    return missing(turn).stream()
+        .map(d -> turn.absence(d).orElseGet(() -> whyNot(turn, d)))
+        .toList();
   }
 
-  private CustodyView.Wait whyNot(String device) {
+  private CustodyView.Wait whyNot(Turn turn, String device) {
     String refusal = refusals.get(device);
     if (refusal != null) {
       return new CustodyView.Wait(device, "refused", refusal);
     }
     return switch (shares.getOrDefault(device, Source.READY)) {
       case READY -> OrderViews.working(device);
-      case LOCKED ->
-          new CustodyView.Wait(device, "locked", OrderViews.unlock(devices.order().name()));
+      case LOCKED -> turn.locked(device, devices.order().name());
       case NONE -> new CustodyView.Wait(device, "no-share", "see 'countersign status'");
     };
   }

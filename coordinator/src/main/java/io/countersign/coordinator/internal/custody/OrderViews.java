@@ -32,10 +32,6 @@ final class OrderViews {
     return wait.reason().equals(WORKING) || wait.reason().equals("behind");
   }
 
-  static String unlock(String key) {
-    return "run 'countersign key unlock " + key + "'";
-  }
-
   static String cause(ReshareOrder order) {
     return switch (order.reason()) {
       case ORDERED -> "ordered";

@@ -309,7 +309,7 @@ final class RecordSigning {
     List<CustodyView.Wait> waits =
         stuck.stream()
             .flatMap(view -> view.devices().down().stream())
-            .map(device -> turn.absence(device).orElseGet(() -> unable(device, locked)))
+            .map(device -> turn.absence(device).orElseGet(() -> unable(turn, device, locked)))
             .toList();
     return new OrderViews.Stage(
         CustodyView.COMMITTING,
@@ -318,9 +318,9 @@ final class RecordSigning {
         note + ": " + stuck.map(RequestView::missing).orElse(current.refusal));
   }
 
-  private static CustodyView.Wait unable(String device, boolean locked) {
+  private static CustodyView.Wait unable(Turn turn, String device, boolean locked) {
     return locked
-        ? new CustodyView.Wait(device, "locked", OrderViews.unlock(RingRecord.SWA))
+        ? turn.locked(device, RingRecord.SWA)
         : new CustodyView.Wait(device, "no-share", "see 'countersign status'");
   }
 }

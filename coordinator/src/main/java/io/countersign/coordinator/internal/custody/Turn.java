@@ -65,6 +65,12 @@ final class Turn {
     return context.health().locks().isLost(device, key);
   }
 
+  /** Returns the wait for a device's locked share, with the next step. */
+  CustodyView.Wait locked(String device, String key) {
+    return new CustodyView.Wait(
+        device, "locked", context.health().locks().hint(ring(), device, key));
+  }
+
   boolean returnedAfter(String device, Instant moment) {
     return context.health().device(device).filter(d -> d.upSince().isAfter(moment)).isPresent();
   }

@@ -5,6 +5,7 @@ import io.countersign.coordinator.internal.support.With;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.access.UnlockHint;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.unlock.UnlockOffer;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -35,6 +36,13 @@ public record LockReports(Map<String, Map<String, LockState>> devices) {
     return of(device, key)
         .filter(lock -> lock.state().equals(LockState.LOCKED) && lock.agents().size() < lock.need())
         .isPresent();
+  }
+
+  /** Returns the next step for a device's locked share. */
+  public String hint(Ring ring, String device, String key) {
+    return of(device, key)
+        .map(lock -> UnlockHint.of(ring, key, lock.agents(), lock.need()))
+        .orElseGet(() -> UnlockHint.of(key));
   }
 
   private Map<String, LockState> keys(String device) {

@@ -100,9 +100,11 @@ public final class UnlockView {
     if (!view.planner().approvalsComplete()) {
       hints.addAll(unfittingApprovals());
     }
-    if (view.devices().stream().anyMatch(this::awaitsUnlockRequest)) {
-      hints.add("run 'countersign key unlock " + stored.resolved().key().name() + "'");
-    }
+    view.devices().stream()
+        .filter(this::awaitsUnlockRequest)
+        .map(device -> context.health().locks().hint(ring, device, stored.resolved().key().name()))
+        .distinct()
+        .forEach(hints::add);
     return hints;
   }
 

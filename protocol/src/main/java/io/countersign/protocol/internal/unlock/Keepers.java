@@ -95,4 +95,9 @@ public record Keepers(int need, List<Keeper> cards) {
   int index(String name) {
     return names().indexOf(name) + 1;
   }
+
+  /** Returns the names of the cards that another lock has too. */
+  public List<String> namesAlsoIn(Keepers other) {
+    return cards.stream().filter(other.cards::contains).map(Keeper::name).toList();
+  }
 }

@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.unlock;
 
-import io.countersign.admin.internal.unlock.UnlockRequests;
 import io.countersign.coordinator.LocksView;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.access.UnlockHint;
 import io.countersign.protocol.wire.LockState;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,8 +36,12 @@ public final class LockText {
     byState.forEach(
         (state, devices) ->
             line.append("; ").append(state).append(": ").append(String.join(", ", devices)));
-    if (!mode.equals(Custody.Storage.REQUEST) && !UnlockRequests.locked(locks, key).isEmpty()) {
-      line.append("; run 'countersign key unlock ").append(key).append("'");
+    if (!mode.equals(Custody.Storage.REQUEST)) {
+      shares.stream()
+          .filter(share -> share.state().equals(LockState.LOCKED))
+          .map(share -> UnlockHint.of(ring, key, share.agents(), share.need()))
+          .distinct()
+          .forEach(hint -> line.append("; ").append(hint));
     }
     List<String> lines = new ArrayList<>(List.of(line.toString()));
     for (LocksView.Share share : shares) {
