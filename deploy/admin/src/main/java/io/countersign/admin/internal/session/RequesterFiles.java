@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Diagnoses whether the files of this machine's requester are missing, damaged or outdated. */
 public final class RequesterFiles {
@@ -131,14 +132,45 @@ public final class RequesterFiles {
     return Step.run(words.toArray(String[]::new));
   }
 
+  /**
+   * Returns the steps that need one administrator less, because whoever asks with a card may not
+   * count. They end with new keys, since somebody may have the lost ones.
+   */
+  private static List<Step> fromBackup(RingFolder folder, Optional<String> name) {
+    List<String> restore =
+        new ArrayList<>(
+            List.of(
+                "backup",
+                "restore",
+                "FILE",
+                "--card",
+                "CARD",
+                "--card",
+                "CARD",
+                "--fingerprint",
+                "HEX"));
+    if (Files.exists(directory(folder))) {
+      restore.add("--replace");
+    }
+    return Stream.of(
+            Step.run(restore.toArray(String[]::new)).approvedBy("the custodians of its backup"),
+            Step.run("member", "replace-card", "ENROLMENT", "--words", "WORDS").administered(),
+            Step.byHand("delete " + directory(folder) + ", whose keys a finder also has"),
+            cure(name).administered())
+        .map(step -> step.onlyIf("a card went with it, and too few others can approve"))
+        .toList();
+  }
+
   private static Optional<Finding> lost(RingFolder folder, String text, String condition) {
     Optional<String> name = name(folder);
+    List<Step> steps = new ArrayList<>(List.of(cure(name).onlyIf(condition)));
+    steps.addAll(fromBackup(folder, name));
     return Optional.of(
-        Finding.of(
+        new Finding(
             FindingCause.REQUESTER_LOST,
             name.map("requester "::concat).orElse("requester"),
             State.NEEDS_STEP,
             text,
-            cure(name).onlyIf(condition)));
+            steps));
   }
 }
