@@ -3,7 +3,6 @@ package io.countersign.coordinator.http;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.StatusCodes;
 import io.countersign.coordinator.StatusView;
-import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.Margin;
 import java.util.List;
@@ -22,13 +21,18 @@ record HealthView(String status, String detail) {
   private static final String READY = "ready";
 
   static HealthView of(Facts facts) {
-    StatusView status = facts.reports().orElseThrow().status();
+    Facts.Reports reports = facts.reports().orElseThrow();
+    StatusView status = reports.status();
     if (!status.halted().isEmpty()) {
       return new HealthView("halted", status.halted());
     }
     // A share that people must still unlock counts, because they need this coordinator for that.
     List<Margin> lacking =
-        Assessment.of(facts).margins().stream().filter(one -> one.spare() < 0).toList();
+        status.record() != facts.ring().sequence()
+            ? List.of()
+            : Margin.ofNodes(status, reports.locks(), facts.ring()).stream()
+                .filter(one -> one.spare() < 0)
+                .toList();
     if (lacking.isEmpty()) {
       return new HealthView(READY, "");
     }

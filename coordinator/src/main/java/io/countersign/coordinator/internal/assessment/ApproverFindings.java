@@ -110,18 +110,22 @@ final class ApproverFindings {
       return Optional.empty();
     }
     return Optional.of(
-        Finding.of(
+        new Finding(
             FindingCause.NO_QUORUM,
             Wording.keys(keys),
             shares.stopsAny(keys) ? State.NEEDS_STEP : State.ADVICE,
             "too few approvers are left at " + Wording.list(devices) + shares.effect(keys),
-            Cures.addApprover(String.join(",", devices), names(keys))));
+            ApproverCure.of(
+                shares,
+                keys,
+                (key, one) -> devices.contains(one) && shares.spareOnRecord(key, one) < 0)));
   }
 
   /** Leaves out what other findings explain: a card that is away, expired or not in a lock. */
   private Optional<Finding> indispensable() {
     List<Ring.KeySet> keys =
         shares.living().stream()
+            .filter(key -> !shares.quorums(key).isBlocked())
             .filter(key -> !shares.margin(key).needed().isEmpty())
             .filter(
                 key ->
@@ -135,15 +139,11 @@ final class ApproverFindings {
     return keys.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            Finding.of(
+            new Finding(
                 FindingCause.NO_SPARE_APPROVER,
                 Wording.keys(keys),
                 State.ADVICE,
                 "cannot sign without each of " + Wording.list(needed),
-                Cures.addApprover("all", names(keys))));
-  }
-
-  private static List<String> names(List<Ring.KeySet> keys) {
-    return keys.stream().map(Ring.KeySet::name).toList();
+                ApproverCure.of(shares, keys, (key, one) -> shares.spareOnRecord(key, one) == 0)));
   }
 }

@@ -71,7 +71,11 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
     RefreshFindings.of(ring, facts.now()).ifPresent(findings::add);
     UpgradeFindings.of(ring).ifPresent(findings::add);
     findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));
-    return new Assessment(shares.map(Shares::margins).orElse(List.of()), findings, parties);
+    Optional<RequesterFindings> requesters =
+        shares.map(known -> new RequesterFindings(known, facts.pauses()));
+    requesters.map(one -> one.find(findings)).ifPresent(findings::addAll);
+    return new Assessment(
+        requesters.map(RequesterFindings::margins).orElse(List.of()), findings, parties);
   }
 
   /** Returns what the record alone tells while no coordinator answers. */

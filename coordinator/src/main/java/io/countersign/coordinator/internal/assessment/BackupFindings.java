@@ -1,7 +1,6 @@
 package io.countersign.coordinator.internal.assessment;
 
 import io.countersign.coordinator.internal.assessment.Finding.State;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
@@ -28,6 +27,7 @@ final class BackupFindings {
 
   private final Ring ring;
   private final Optional<Shares> shares;
+  private final CustodianChoice choice;
 
   /** The parties, by what is wrong with their copy. */
   private final Map<String, Set<String>> problems = new LinkedHashMap<>();
@@ -40,6 +40,7 @@ final class BackupFindings {
   private BackupFindings(Ring ring, Optional<Shares> shares) {
     this.ring = ring;
     this.shares = shares;
+    this.choice = new CustodianChoice(ring);
   }
 
   static List<Finding> of(Ring ring, Optional<Shares> shares) {
@@ -96,7 +97,11 @@ final class BackupFindings {
       if (!later.contains(device.name()) && hasJoinedWithoutCopy(device.name())) {
         model()
             .ifPresent(
-                like -> note(device.name(), "no backup of %s", inModeOf(like, custodians(like))));
+                like ->
+                    note(
+                        device.name(),
+                        "no backup of %s",
+                        inModeOf(like, custodians(device.name(), like))));
       }
     }
     if (problems.isEmpty()) {
@@ -106,7 +111,8 @@ final class BackupFindings {
         problems.entrySet().stream()
             .map(one -> one.getKey().formatted(Wording.list(one.getValue())))
             .collect(Collectors.joining("; "));
-    return List.of(new Finding(FindingCause.BACKUP_DUE, "backups", state, text, cure()));
+    return List.of(
+        new Finding(FindingCause.BACKUP_DUE, "backups", state, text + choice.remark(), cure()));
   }
 
   private static List<String> inModeOf(CopyState like, List<String> options) {
@@ -182,28 +188,13 @@ final class BackupFindings {
 
   private List<String> options(CopyState copy) {
     return copy.kind().equals(Custody.Copy.BACKUP)
-            && copy.custodians().stream().anyMatch(this::isRevoked)
-        ? custodians(copy)
+            && copy.custodians().stream().anyMatch(choice::isRevoked)
+        ? custodians(copy.party(), copy)
         : List.of();
   }
 
-  /** Keeps the custodians who are left, and adds other people only if those are too few. */
-  private List<String> custodians(CopyState like) {
-    Stream<String> others =
-        ring.policy().people().stream()
-            .map(AccessPolicy.Person::name)
-            .filter(name -> ring.policy().delegations().role(name).isEmpty());
-    List<String> left = like.custodians().stream().filter(name -> !isRevoked(name)).toList();
-    List<String> names =
-        Stream.concat(
-                Stream.concat(left.stream(), others.filter(name -> !isRevoked(name))).distinct(),
-                Stream.generate(() -> "ENROLMENT"))
-            .limit(Math.max(left.size(), like.need()))
-            .toList();
+  private List<String> custodians(String party, CopyState like) {
+    List<String> names = choice.choose(party, like);
     return List.of("--custodians", String.join(",", names), "--need", "" + like.need());
-  }
-
-  private boolean isRevoked(String custodian) {
-    return ring.agent(custodian).filter(ring::revokes).isPresent();
   }
 }

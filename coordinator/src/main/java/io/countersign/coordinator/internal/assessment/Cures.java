@@ -108,10 +108,9 @@ public final class Cures {
             : Step.byHand("replace the node, as docs/operate/recovery.md says"));
   }
 
-  static Step addApprover(String devices, List<String> keys) {
-    return Step.run(
-            "member", "add", "ENROLMENT", "--device", devices, "--key", String.join(",", keys))
-        .administered();
+  /** Returns the placeholder for a newcomer's enrolment, after so many others in the same cure. */
+  static String enrolment(int earlier) {
+    return earlier == 0 ? "ENROLMENT" : "ENROLMENT" + (earlier + 1);
   }
 
   /** Returns a command with a varying number of operands. */

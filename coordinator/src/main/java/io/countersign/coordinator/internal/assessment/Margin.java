@@ -12,13 +12,24 @@ import java.util.List;
  * @param spare devices beyond t that are up with a usable share and enough valid approvers;
  *     negative if the key cannot sign
  * @param needed approvers without any one of whom it could not sign, although devices are to spare
+ * @param obstacle the rule or pause that stops the key, as a clause; empty if there is none
  */
-public record Margin(String key, int epoch, int spare, List<String> needed) {
-  /**
-   * Returns the margins of the keys that are not deleted, as if every lock were for today's cards.
-   */
+public record Margin(String key, int epoch, int spare, List<String> needed, String obstacle) {
+  /** Like {@link #ofNodes}, as if every lock were for today's cards. */
   public static List<Margin> of(StatusView status, Ring ring) {
-    return new Shares(ring, status, new LocksView(List.of())).margins();
+    return ofNodes(status, new LocksView(List.of()), ring);
+  }
+
+  /**
+   * Returns the margins of the keys that are not deleted, without any obstacle. People need running
+   * nodes to remove an obstacle, so it must not keep nodes from starting or from getting traffic.
+   */
+  public static List<Margin> ofNodes(StatusView status, LocksView locks, Ring ring) {
+    return new Shares(ring, status, locks).margins();
+  }
+
+  Margin because(String why) {
+    return new Margin(key, epoch, spare, needed, why);
   }
 
   /**
@@ -47,6 +58,9 @@ public record Margin(String key, int epoch, int spare, List<String> needed) {
 
   /** Returns the margin in words. */
   public String text() {
+    if (!obstacle.isEmpty()) {
+      return "key %s cannot sign: %s".formatted(key, obstacle);
+    }
     if (spare < 0) {
       return "key %s cannot sign: it lacks %s with a usable share and enough approvers"
           .formatted(key, devices(-spare));

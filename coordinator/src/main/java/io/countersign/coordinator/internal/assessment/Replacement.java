@@ -79,7 +79,7 @@ final class Replacement {
       return steps;
     }
     if (keys.stream().anyMatch(key -> approvers(key).contains("NAMES"))) {
-      steps.add(Cures.addApprover("all", keys.stream().map(Ring.KeySet::name).toList()));
+      steps.addAll(ApproverCure.of(shares, keys, (key, one) -> isOld(one)));
     }
     boolean alike = keys.stream().map(this::approvers).distinct().count() == 1;
     steps.addAll(successors.size() == 1 && alike ? inOneOrder() : keyByKey());

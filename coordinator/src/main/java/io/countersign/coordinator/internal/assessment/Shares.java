@@ -14,6 +14,7 @@ import io.countersign.protocol.wire.LockState;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,10 @@ final class Shares {
   /** By key and device. */
   private final Map<List<String>, List<StatusView.AgentView>> approvers = new HashMap<>();
 
+  /** The people and machines whose card cannot be used now. */
+  private final Set<String> unusable = new HashSet<>();
+
+  private final Map<String, KeyQuorums> quorums = new HashMap<>();
   private final Map<String, Margin> margins = new HashMap<>();
   private final Map<String, Optional<Loss>> losses = new HashMap<>();
 
@@ -54,7 +59,11 @@ final class Shares {
       for (String key : agent.keys()) {
         approvers.computeIfAbsent(List.of(key, agent.device()), k -> new ArrayList<>()).add(agent);
       }
+      unusable.add(agent.name());
     }
+    status.agents().stream()
+        .filter(agent -> agent.state().equals(UP))
+        .forEach(agent -> unusable.remove(agent.name()));
   }
 
   Ring ring() {
@@ -158,25 +167,17 @@ final class Shares {
 
   /** Returns how many available approvers a device has beyond its quorum, and its lock's. */
   int spareApprovers(Ring.KeySet key, String device) {
-    return spare(key, device, available(key, device), "");
+    return quorums(key).spare(device);
   }
 
   /** Like {@link #spareApprovers}, if all nodes were up and all cards renewed. */
   int spareOnRecord(Ring.KeySet key, String device) {
-    List<String> names = approvers(key, device).stream().map(StatusView.AgentView::name).toList();
-    return distinct(names, "") - ring.quorum(key, device);
+    return quorums(key).spareOnRecord(device);
   }
 
-  private int spare(Ring.KeySet key, String device, List<String> names, String without) {
-    int spare = distinct(names, without) - ring.quorum(key, device);
-    return lock(key, device)
-        .filter(lock -> lock.state().equals(LockState.LOCKED))
-        .map(
-            lock ->
-                distinct(names.stream().filter(lock.agents()::contains).toList(), without)
-                    - lock.need())
-        .map(ofLock -> Math.min(ofLock, spare))
-        .orElse(spare);
+  KeyQuorums quorums(Ring.KeySet key) {
+    return quorums.computeIfAbsent(
+        key.name(), name -> new KeyQuorums(this, roster, key, card -> !unusable.contains(card)));
   }
 
   /** Returns true if a closed lock has enough cards, but too few people hold them. */
@@ -199,32 +200,7 @@ final class Shares {
   }
 
   Margin margin(Ring.KeySet key) {
-    return margins.computeIfAbsent(key.name(), name -> count(key));
-  }
-
-  private Margin count(Ring.KeySet key) {
-    List<String> able =
-        holders(key, Share.USABLE::equals).stream()
-            .filter(device -> spareApprovers(key, device) >= 0)
-            .toList();
-    int spare = able.size() - key.record().threshold();
-    // One loss costs a device at most one approval, so it stops only those without a spare one.
-    List<String> tight = able.stream().filter(device -> spareApprovers(key, device) == 0).toList();
-    List<String> needed =
-        spare <= 0 || tight.size() <= spare
-            ? List.of()
-            : status.agents().stream()
-                .map(StatusView.AgentView::name)
-                .distinct()
-                .filter(agent -> stoppedWithout(agent, key, tight) > spare)
-                .toList();
-    return new Margin(key.name(), KeyEpochs.epoch(key), spare, needed);
-  }
-
-  private long stoppedWithout(String agent, Ring.KeySet key, List<String> among) {
-    return among.stream()
-        .filter(device -> spare(key, device, available(key, device), agent) < 0)
-        .count();
+    return margins.computeIfAbsent(key.name(), name -> quorums(key).margin());
   }
 
   /** A device that is away, or whose directory may still exist elsewhere, counts as kept. */
@@ -248,7 +224,10 @@ final class Shares {
     boolean closed = isAdmin(key) || ring.settings(key.name()).ownerConsent();
     long staffed =
         kept.stream()
-            .filter(device -> spareOnRecord(key, device) >= 0 || hasClass(key, device))
+            .filter(
+                device ->
+                    quorums(key).spareOnRecord(SampleRequest.IDEAL, device) >= 0
+                        || hasClass(key, device))
             .count();
     return closed && staffed < threshold ? Optional.of(Loss.APPROVERS) : Optional.empty();
   }

@@ -1,7 +1,10 @@
 package io.countersign.coordinator.internal.assessment;
 
+import io.countersign.coordinator.LocksView;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.access.Roster;
+import io.countersign.protocol.evidence.internal.access.UnlockHint;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,7 +17,11 @@ final class UnlockCure {
 
   static List<Step> of(Shares shares, Ring.KeySet key, List<String> devices) {
     Step unlock =
-        Step.run("key", "unlock", key.name()).approvedBy("the approvers of key " + key.name());
+        (needsOwnCard(shares, key, devices)
+                ? Step.run(
+                    "key", "unlock", key.name(), "--card", "CARD", "--connection", "CONNECTION")
+                : Step.run("key", "unlock", key.name()))
+            .approvedBy("the approvers of key " + key.name());
     List<String> stuck = devices.stream().filter(one -> shares.lacksPeople(key, one)).toList();
     // The admin key signs the change of holders, so its other locks are opened first.
     if (stuck.isEmpty() || (Shares.isAdmin(key) && stuck.size() < devices.size())) {
@@ -23,12 +30,32 @@ final class UnlockCure {
     return List.of(handOverRole(shares, key, stuck.get(0)), unlock);
   }
 
+  /** Returns true if a lock opens only when a person asks, who then counts for the request. */
+  private static boolean needsOwnCard(Shares shares, Ring.KeySet key, List<String> devices) {
+    Ring ring = shares.ring();
+    Roster roster = Roster.of(ring.configuration());
+    List<SampleRequest> requests = SampleRequest.ofUnlock(ring, key.name());
+    return devices.stream()
+        .flatMap(device -> shares.lock(key, device).stream())
+        .map(
+            lock ->
+                requests.stream()
+                    .filter(one -> one.count(roster, lock.agents(), any -> true) >= lock.need())
+                    .toList())
+        .anyMatch(
+            able ->
+                !able.isEmpty()
+                    && able.stream()
+                        .allMatch(one -> ring.policy().person(one.requester()).isPresent()));
+  }
+
   /**
    * Returns the step that gives a role to a person, where neither counts towards the lock so far.
    */
   private static Step handOverRole(Shares shares, Ring.KeySet key, String device) {
     Delegations delegations = shares.ring().policy().delegations();
-    List<String> cards = shares.lock(key, device).orElseThrow().agents();
+    LocksView.Share lock = shares.lock(key, device).orElseThrow();
+    List<String> cards = lock.agents();
     int people = shares.distinct(cards, "");
     List<String> unneeded =
         shares.available(key, device).stream()
@@ -36,11 +63,7 @@ final class UnlockCure {
             .filter(name -> shares.ring().policy().person(name).isPresent())
             .filter(name -> shares.distinct(cards, name) == people)
             .toList();
-    Optional<String> role =
-        cards.stream()
-            .filter(name -> delegations.role(name).isPresent())
-            .filter(name -> shares.distinct(cards, name) == people)
-            .findFirst();
+    Optional<String> role = UnlockHint.vacantRole(shares.ring(), cards, lock.need());
     return role.isEmpty() || unneeded.isEmpty()
         ? Step.byHand("add a person, and give them the role")
         : Step.run("member", "add-role", role.get(), "--holders", unneeded.get(0)).administered();

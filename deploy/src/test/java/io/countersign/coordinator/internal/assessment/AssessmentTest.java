@@ -3,14 +3,20 @@ package io.countersign.coordinator.internal.assessment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.countersign.admin.internal.session.RequesterFiles;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.deploy.cli.CountersignCommand;
+import io.countersign.deploy.cli.internal.unlock.LockText;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.access.UnlockHint;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.node.DeviceCondition;
 import io.countersign.protocol.testing.TestDelegation;
@@ -19,10 +25,12 @@ import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.LockState;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Each situation gives one finding, and each command of its cure parses. */
 class AssessmentTest {
@@ -274,13 +282,31 @@ class AssessmentTest {
     people.take(ring, people.add(RingChange.of(ring).revoke("cy"), "dee", DEVICES));
 
     assertThat(commands(only("backup-due", State.NEEDS_STEP)))
-        .containsExactly("backup device-1 device-2 --custodians ada,bo --need 2");
+        .containsExactly(
+            "backup device-1 --custodians ada,bo,dee --need 2",
+            "backup device-2 --custodians ada,bo --need 2");
   }
 
   @Test
   void aReplacementNeedsABackupLikeItsPredecessors() {
     backUp("device-1", "bo", "cy");
     backUp("device-2", "ada", "bo");
+    replaceFirstDevice();
+
+    assertThat(commands(only("backup-due", State.NEEDS_STEP)))
+        .containsExactly("backup device-2", "backup device-4 --custodians bo,cy --need 2");
+  }
+
+  @Test
+  void aSecondDeviceGetsOtherCustodians() {
+    backUp("device-2", "ada", "bo");
+    replaceFirstDevice();
+
+    assertThat(commands(only("backup-due", State.NEEDS_STEP)))
+        .endsWith("backup device-4 --custodians cy,ENROLMENT --need 2");
+  }
+
+  private void replaceFirstDevice() {
     TestResharing resharing = new TestResharing(MADE);
     RingChange change = RingChange.of(ring).put(resharing.newDevice("device-4")).retire("device-1");
     ring.record().agents().stream()
@@ -303,9 +329,89 @@ class AssessmentTest {
     people.take(ring, change.reshare(MAIN, 2, holders).reshare(RingRecord.SWA, 2, holders));
     resharing.commit(ring, MAIN);
     resharing.commit(ring, RingRecord.SWA);
+  }
 
-    assertThat(commands(only("backup-due", State.NEEDS_STEP)))
-        .containsExactly("backup device-2", "backup device-4 --custodians bo,cy --need 2");
+  @Test
+  void theOnlyRequestersPersonDoesNotCount() {
+    people.take(ring, TestPeople.link(ring, "ada").revoke(TestRing.VISITOR));
+    assertThat(only("no-spare-approver", State.ADVICE).text()).endsWith("each of bo, cy");
+
+    people.take(ring, RingChange.of(ring).revoke("cy"));
+    Finding worst = assessment().findings().get(0);
+    assertThat(worst.state()).isEqualTo(State.NEEDS_STEP);
+    assertThat(worst.text()).endsWith("the requests of operator cannot be approved by ada");
+    assertThat(commands(worst)).containsExactly("member add ENROLMENT --device all --key main");
+    assertThat(margin()).isNegative();
+    assertThat(Margin.of(reports.facts().reports().orElseThrow().status(), ring))
+        .allMatch(ofNodes -> ofNodes.spare() == 1);
+  }
+
+  @Test
+  void aKeyWithoutARequesterCannotSign() {
+    var rights = new AccessPolicy.Requester(TestRing.REQUESTER, "", List.of(RingRecord.SWA));
+    people.take(ring, RingChange.of(ring).revoke(TestRing.VISITOR).policy(all -> all.with(rights)));
+
+    only("no-requester", State.ADVICE);
+    assertThat(margin()).isNegative();
+  }
+
+  @Test
+  void machinesCountOnlyForARequestThatAllTheirRulesAllow() {
+    Ring machines = GeneratedRing.MADE.freshRing();
+    TestPeople signer = new TestPeople(GeneratedRing.MADE);
+    RingChange change = RingChange.of(machines);
+    var admin = new MachineRule(List.of(), List.of(RingRecord.SWA), List.of(), List.of(), 0);
+    for (String name : machines.record().cards().keySet()) {
+      var rule =
+          new MachineRule(
+              List.of(TestRing.VISITOR),
+              List.of(MAIN),
+              List.of(),
+              List.of(name.endsWith("1") ? "app-*" : "*.rpm"),
+              0);
+      change.policy(all -> all.with(new AccessPolicy.Machine(name, List.of(admin, rule), "")));
+    }
+    signer.take(machines, change);
+    assertThat(Assessment.of(new TestReports(machines).facts()).findings()).isEmpty();
+
+    signer.take(machines, RingChange.of(machines).revoke(TestRing.VISITOR));
+    assertThat(Assessment.of(new TestReports(machines).facts()).findings())
+        .extracting(Finding::cause)
+        .containsExactly("no-quorum");
+  }
+
+  @Test
+  void aLockThatNeedsTheRequestersPersonIsOpenedWithACard() {
+    people.upgrade(ring);
+    people.take(ring, TestPeople.link(ring, "ada").revoke(TestRing.VISITOR));
+    lock(Custody.Storage.REQUEST);
+    DEVICES.forEach(one -> reports.lock(one, LockState.LOCKED, "for earlier cards", "ada", "bo"));
+
+    assertThat(assessment().isGood()).isFalse();
+    assertThat(commands(assessment().findings().get(0)))
+        .containsExactly("key unlock main --card CARD --connection CONNECTION");
+  }
+
+  @Test
+  void hintsNameAVacantRoleBeforeTheUnlock() {
+    vacateRole(Custody.Storage.ARMING);
+    assertThat(LockText.lines(reports.facts().reports().orElseThrow().locks(), ring).get(0))
+        .contains("give the role desk another holder");
+    assertThat(UnlockHint.of(ring, MAIN, List.of("bo", "cy", "desk"), 2))
+        .isEqualTo("run 'countersign key unlock main'");
+  }
+
+  @Test
+  void aRequesterThatWasLostWithACardIsRestoredAndThenReplaced(@TempDir Path home)
+      throws InterruptedException {
+    Finding found = RequesterFiles.finding(RingFolder.of(home, "team")).orElseThrow();
+
+    assertThat(commands(found))
+        .map(line -> line.split(" ", -1))
+        .allMatch(
+            words -> CountersignCommand.commandLine(words).parseArgs(words).unmatched().isEmpty())
+        .map(words -> words[1])
+        .containsExactly("replace", "restore", "replace-card", "replace");
   }
 
   @Test

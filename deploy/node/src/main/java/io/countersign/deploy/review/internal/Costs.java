@@ -5,49 +5,20 @@ import io.countersign.coordinator.internal.survival.Signs;
 import io.countersign.coordinator.internal.survival.Survival;
 import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.ContentKind;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.evidence.internal.change.AffectedKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /** The warnings that go with a change. They decide nothing: {@link Survival} does. */
 public final class Costs {
   private Costs() {}
-
-  /**
-   * The reserves of a key.
-   *
-   * @param staffed the devices that have the approvers for their quorum, less the threshold
-   * @param needsOne true if the key would stop without some one approver
-   */
-  private record Reserves(int staffed, boolean needsOne) {
-    static Reserves of(Configuration content, String name) {
-      KeyRecord key = content.key(name).orElseThrow();
-      Roster roster = Roster.of(content);
-      List<RingRecord.AgentEntry> able = roster.able(name);
-      List<String> devices = roster.devices(key);
-      Map<String, Integer> dependent = new HashMap<>();
-      int staffed = -key.threshold();
-      for (String device : devices) {
-        long spare = roster.at(device, able) - content.quorum(key, device);
-        staffed += spare >= 0 ? 1 : 0;
-        if (spare == 0) {
-          able.stream()
-              .filter(agent -> agent.device().equals(device))
-              .forEach(agent -> dependent.merge(agent.name(), 1, Integer::sum));
-        }
-      }
-      int most = dependent.values().stream().max(Integer::compare).orElse(0);
-      return new Reserves(staffed, most > staffed);
-    }
-  }
 
   /** Judges by the records alone. */
   public static List<Loss> of(Ring ring, Configuration after) {
@@ -73,17 +44,17 @@ public final class Costs {
               .filter(risk -> risk.certain() && risk.key().equals(name))
               .findAny()
               .map(Loss::of)
-              .or(() -> stop(before, after, name))
+              .or(() -> stop(ring, after, name))
               .or(() -> stranded(name, Survival.stranded(ring, after, name, signs)));
       if (grave.isPresent()) {
         losses.add(grave.get());
         continue;
       }
-      Reserves had = Reserves.of(was, name);
-      Reserves has = Reserves.of(is, name);
-      if (had.staffed() > 0 && has.staffed() == 0) {
+      Reserves had = new Reserves(ring, was, name);
+      Reserves has = new Reserves(ring, is, name);
+      if (has.signs() && !has.hasSpareDevice() && had.hasSpareDevice()) {
         lastDevice.add(name);
-      } else if (has.staffed() >= 0 && !had.needsOne() && has.needsOne()) {
+      } else if (has.signs() && !has.hasSpareApprover() && had.hasSpareApprover()) {
         lastApprover.add(name);
       }
     }
@@ -105,11 +76,31 @@ public final class Costs {
                 Loss.Kind.DELETION,
                 List.of(name),
                 "delete key %s for good".formatted(name),
-                "This deletes key %s of ring %s permanently: its devices destroy their shares, and it can never sign again.%s"
-                    .formatted(name, ring.name(), certificates(entry.metadata()))));
+                "This deletes key %s of ring %s permanently: its devices destroy their shares, and the ring never signs with it again.%s%s"
+                    .formatted(
+                        name, ring.name(), copies(ring, name), certificates(entry.metadata()))));
       }
     }
     return losses;
+  }
+
+  /** Returns a sentence on the shares that a deletion does not reach. */
+  private static String copies(Ring ring, String name) {
+    Ring.KeySet key = ring.key(name).orElseThrow();
+    List<Ring.KeySet> epochs = new ArrayList<>(KeyEpochs.former(ring, key));
+    epochs.add(key);
+    List<String> devices =
+        ring.policy().custody().copies().stream()
+            .map(Custody.Copy::party)
+            .distinct()
+            .filter(party -> epochs.stream().anyMatch(epoch -> epoch.indexOf(party).isPresent()))
+            .toList();
+    return " Backups, standbys and disk images keep their shares, and those of %d devices can still sign: destroy them%s."
+        .formatted(
+            key.record().threshold(),
+            devices.isEmpty()
+                ? ", if any exist"
+                : " after making new backups of " + String.join(", ", devices));
   }
 
   private static String certificates(KeyRecord key) {
@@ -136,8 +127,9 @@ public final class Costs {
                 .formatted(phrase)));
   }
 
-  private static Optional<Loss> stop(Configuration before, Configuration after, String key) {
-    if (Reserves.of(before, key).staffed() < 0 || Reserves.of(after, key).staffed() >= 0) {
+  private static Optional<Loss> stop(Ring ring, Configuration after, String key) {
+    Reserves left = new Reserves(ring, after, key);
+    if (left.signs() || !new Reserves(ring, ring.configuration(), key).signs()) {
       return Optional.empty();
     }
     String phrase = "stop %s from signing".formatted(KeyNames.of(key));
@@ -146,8 +138,12 @@ public final class Costs {
             Loss.Kind.APPROVERS,
             List.of(key),
             phrase,
-            "This will %s, until 'countersign member add' gives its devices their quorums again."
-                .formatted(phrase)));
+            "This will %s, until %s."
+                .formatted(
+                    phrase,
+                    left.hasRequester()
+                        ? "'countersign member add' gives its devices their quorums again"
+                        : "'countersign member rights' gives a requester the right to it")));
   }
 
   private static Optional<Loss> spare(List<String> keys, String what, String effect) {

@@ -86,6 +86,13 @@ class CostsTest {
   }
 
   @Test
+  void aDeletionNamesTheBackupsThatKeepShares() {
+    people.take(ring, copy(Custody.Copy.BACKUP, "ada", "bo"));
+    assertThat(texts(change().deleteKey("main")).get(0))
+        .contains("those of 2 devices can still sign", "backups of device-1");
+  }
+
+  @Test
   void aBackupIsOutdatedByARefreshAndByTheLossOfItsCustodians() {
     assertThat(headline(copy(Custody.Copy.BACKUP, "ada", "bo"))).isEqualTo("back up device-1");
     people.take(ring, copy(Custody.Copy.BACKUP, "ada", "bo"));

@@ -126,7 +126,7 @@ public record Quorum(
   public void requireEntitled(Acting acting) {
     for (String name : acting.names()) {
       if (isOwn(ring, request, name)) {
-        throw new EvidenceException("approval:own", name + ownRequest());
+        throw new EvidenceException("approval:own", name + ownRequest(request));
       }
     }
     if (local && acting.certificate().isPresent()) {
@@ -147,20 +147,32 @@ public record Quorum(
 
   /** Returns true if a person does not count for a request because they control its requester. */
   public static boolean isOwn(Ring ring, SigningRequest request, String person) {
+    return isOwn(ring.policy(), request, person);
+  }
+
+  private static boolean isOwn(AccessPolicy policy, SigningRequest request, String person) {
     // A lock may need every card that is left, and opening it signs nothing.
     boolean proposes =
         request.requester().equals(person)
-            && ring.policy().person(person).isPresent()
+            && policy.person(person).isPresent()
             && RequestKind.of(request) != RequestKind.UNLOCK;
     return (proposes
-            || ring.policy()
+            || policy
                 .requester(request.requester())
                 .filter(r -> r.person().equals(person))
                 .isPresent())
-        && !ring.settings(request.key()).selfApproval();
+        && !policy.selfApproval(request.key());
   }
 
-  private String ownRequest() {
+  /**
+   * Returns true if a policy, which may be only proposed, lets one of a key's approvers count for a
+   * request.
+   */
+  public static boolean counts(AccessPolicy policy, SigningRequest request, String approver) {
+    return objection(policy, request, Optional.empty(), approver).isEmpty();
+  }
+
+  private static String ownRequest(SigningRequest request) {
     return " controls the requester "
         + request.requester()
         + " and does not count for their own request"
@@ -189,33 +201,41 @@ public record Quorum(
     if (local && policy.kind(agent.name()) != AgentKind.PERSON) {
       return objection("approval:rule", " is a machine, and only people decide a local change");
     }
-    if (isOwn(ring, request, agent.name())) {
-      return objection("approval:own", ownRequest());
+    return objection(policy, request, use, agent.name());
+  }
+
+  private static Optional<Objection> objection(
+      AccessPolicy policy, SigningRequest request, Optional<SigningRequest> use, String name) {
+    if (isOwn(policy, request, name)) {
+      return objection("approval:own", ownRequest(request));
     }
     if (RequestKind.of(request) == RequestKind.GRANT
-        && policy.kind(agent.name()) == AgentKind.MACHINE
+        && policy.kind(name) == AgentKind.MACHINE
         && Bound.ACME.in(policy.limits(request.key())).isPresent()) {
       return objection(
           "approval:rule", " is a machine, and validates each certificate of an ACME key itself");
     }
     if (RequestKind.of(request) == RequestKind.GRANT
-        && Rebuilders.isRebuilder(policy, agent.name(), request.key())) {
+        && Rebuilders.isRebuilder(policy, name, request.key())) {
       return objection("approval:rule", " approves only what its site has built, and so no grant");
     }
-    Optional<AccessPolicy.Machine> machine = policy.machine(agent.name());
-    if (machine.isPresent() && machine.get().rules().stream().noneMatch(this::allows)) {
+    Optional<AccessPolicy.Machine> machine = policy.machine(name);
+    if (machine.isPresent()
+        && machine.get().rules().stream().noneMatch(rule -> allows(rule, request, use))) {
       return objection("approval:rule", " is a machine, and none of its rules allows this request");
     }
     if (RequestKind.of(request).approvers() == RequestKind.Approvers.IN_ADVANCE
-        && policy.kind(agent.name()) == AgentKind.MACHINE
+        && policy.kind(name) == AgentKind.MACHINE
         && machine.isEmpty()
         && !policy.people().isEmpty()) {
       return objection(
           "approval:rule", " is a machine in a ring with people, and has no rule that names grant");
     }
     if (!RequesterRights.hasKey(policy, request.requester(), request.key())
-        && policy.kind(agent.name()) == AgentKind.MACHINE
-        && machine.filter(this::namesRequester).isEmpty()) {
+        && policy.kind(name) == AgentKind.MACHINE
+        && machine.stream()
+            .flatMap(one -> one.rules().stream())
+            .noneMatch(rule -> allows(rule, request, use) && !rule.requesters().isEmpty())) {
       return objection(
           "approval:rule",
           " is a machine, no rule names the requester, and the requester has no right to the key");
@@ -223,11 +243,8 @@ public record Quorum(
     return Optional.empty();
   }
 
-  private boolean namesRequester(AccessPolicy.Machine machine) {
-    return machine.rules().stream().anyMatch(rule -> allows(rule) && !rule.requesters().isEmpty());
-  }
-
-  private boolean allows(MachineRule rule) {
+  private static boolean allows(
+      MachineRule rule, SigningRequest request, Optional<SigningRequest> use) {
     if (!rule.allows(request)) {
       return false;
     }

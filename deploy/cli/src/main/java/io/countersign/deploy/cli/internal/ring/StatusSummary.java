@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.ring;
 import io.countersign.admin.internal.ring.RingStatus;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.LiveGrant;
+import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.assessment.PartyState;
 import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.coordinator.internal.assessment.Wording;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -98,13 +100,15 @@ final class StatusSummary {
 
   /** Those with the least margin come first if not all fit. */
   private static List<String> keys(RingStatus found) {
-    Map<String, Integer> spare = new HashMap<>();
-    found.assessment().margins().forEach(margin -> spare.put(margin.key(), margin.spare()));
+    Map<String, Margin> margins = new HashMap<>();
+    found.assessment().margins().forEach(margin -> margins.put(margin.key(), margin));
     List<StatusView.KeyView> keys =
         new ArrayList<>(
             found.status().keys().stream().filter(k -> !k.text().equals("deleted")).toList());
     if (keys.size() > KEYS_SHOWN) {
-      keys.sort(Comparator.comparing(key -> spare.getOrDefault(key.name(), 0)));
+      keys.sort(
+          Comparator.comparing(
+              key -> Optional.ofNullable(margins.get(key.name())).map(Margin::spare).orElse(0)));
     }
     List<String> lines = new ArrayList<>();
     List<StatusView.KeyView> shown = keys.subList(0, Math.min(KEYS_SHOWN, keys.size()));
@@ -122,8 +126,8 @@ final class StatusSummary {
                   KeyType.describe(key.bits()),
                   key.threshold(),
                   key.of(),
-                  spare.containsKey(key.name())
-                      ? StatusText.margin(spare.get(key.name()))
+                  margins.containsKey(key.name())
+                      ? StatusText.margin(margins.get(key.name()))
                       : "margin unknown",
                   custody.isLocked(key.name()) ? ", unlock " + custody.unlock(key.name()) : "",
                   key.imported() ? ", imported" : "",

@@ -81,7 +81,11 @@ final class StatusText {
     return text + " ".repeat(width - text.length());
   }
 
-  static String margin(int spare) {
+  static String margin(Margin margin) {
+    if (!margin.obstacle().isEmpty()) {
+      return "cannot sign";
+    }
+    int spare = margin.spare();
     return spare >= 0
         ? "margin " + spare
         : "short of %d device%s".formatted(-spare, spare == -1 ? "" : "s");
@@ -155,7 +159,7 @@ final class StatusText {
               margin ->
                   lines.add(
                       "           epoch %d, %s: %s"
-                          .formatted(margin.epoch(), margin(margin.spare()), margin.text())));
+                          .formatted(margin.epoch(), margin(margin), margin.text())));
       found.orders().stream()
           .filter(order -> order.key().equals(key.name()))
           .forEach(

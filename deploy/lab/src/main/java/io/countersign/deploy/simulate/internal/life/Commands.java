@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Runs the commands of cures in a {@link Life}. The admin library drafts their records, and the
@@ -185,9 +186,17 @@ final class Commands {
     return custody.reshares().isEmpty() && custody.leaving().isEmpty();
   }
 
-  private static BackupPlan plan(Typed typed) {
-    return new BackupPlan(
-        typed.operands(), typed.values("--custodians"), typed.number("--need"), Optional.empty());
+  /** Returns the plan with approvers in place of outsiders, because a life has no other people. */
+  private BackupPlan plan(Typed typed) {
+    List<String> named = typed.values("--custodians");
+    List<String> custodians =
+        Stream.concat(
+                named.stream().filter(name -> !name.startsWith("ENROLMENT")),
+                cast.people().humans().stream())
+            .distinct()
+            .limit(named.size())
+            .toList();
+    return new BackupPlan(typed.operands(), custodians, typed.number("--need"), Optional.empty());
   }
 
   static List<Custody.Copy> backups(Ring ring, BackupPlan plan) {
