@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
@@ -22,14 +23,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The permission to keep a share open for resharing orders that its agents have approved. It allows
  * dealing for those orders and, with the admin key, signing automatic records. It ends with the
- * orders and any departure, or after an hour. Not thread-safe.
+ * orders and any departure, or after an hour; see also {@link #FOR_NEW_DEVICE}. Not thread-safe.
  */
 final class OrderHold {
   static final Duration LONGEST = Duration.ofHours(1);
 
+  /**
+   * A new device is installed only after the approvals, by an operator who may be away for a
+   * weekend.
+   */
+  static final Duration FOR_NEW_DEVICE = Duration.ofDays(3);
+
   private final Predicate<ReshareOrder> covers;
   private final boolean admin;
   private Instant until = Instant.MIN;
+  private Duration extension = Duration.ZERO;
 
   /** True once the orders have been pending, which is later if a record is yet to list them. */
   private boolean begun;
@@ -109,9 +117,20 @@ final class OrderHold {
     boolean pending =
         awaitsDeparture(ring) || ReshareOrder.pending(ring, now).stream().anyMatch(covers);
     begun |= pending;
-    return now.isAfter(until)
+    if (!now.isAfter(until) && awaitsNewDevice(ring, now)) {
+      extension = FOR_NEW_DEVICE.minus(LONGEST);
+    }
+    return now.isAfter(until.plus(extension))
         || now.isBefore(until.minus(LONGEST.multipliedBy(2)))
         || (begun && !pending);
+  }
+
+  private boolean awaitsNewDevice(Ring ring, Instant now) {
+    return Feature.HOLDS_FOR_NEW_DEVICES.in(ring.formatVersion())
+        && ReshareOrder.pending(ring, now).stream()
+            .filter(covers)
+            .flatMap(order -> order.target().devices().stream())
+            .anyMatch(holder -> ring.keysOf(holder.device()).isEmpty());
   }
 
   private boolean awaitsDeparture(Ring ring) {

@@ -86,6 +86,9 @@ public enum Feature {
    * An order is unlocked with its record, a refresh needs no consent, and a schedule can remind.
    */
   ONE_ROUND_REFRESH(6),
+
+  /** Shares that are open for an order wait longer for a new device. */
+  HOLDS_FOR_NEW_DEVICES(6),
   /** One person pauses signing, and a quorum resumes it. */
   PAUSES(6);
 
