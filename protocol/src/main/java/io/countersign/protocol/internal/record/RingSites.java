@@ -2,6 +2,7 @@ package io.countersign.protocol.internal.record;
 
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -48,11 +49,8 @@ public final class RingSites {
    * Returns a site's coordinator, unless it is revoked. It keeps its name when a site is rebuilt.
    */
   public static Optional<String> coordinator(Ring ring, String site) {
-    Optional<String> address = ring.party(site).map(Ring.Party::address);
-    return ring.parties(Role.DEVICE).stream()
-        .filter(device -> address.equals(Optional.of(device.address())))
-        .flatMap(
-            device -> inForce(ring, device.name(), COORDINATOR_SUFFIX, Role.COORDINATOR).stream())
+    return lineage(ring, site).stream()
+        .flatMap(device -> inForce(ring, device, COORDINATOR_SUFFIX, Role.COORDINATOR).stream())
         .findFirst();
   }
 
@@ -63,14 +61,7 @@ public final class RingSites {
 
   /** Returns a site's approvers' node, unless it is revoked. It keeps its name in a rebuild. */
   public static Optional<String> approvers(Ring ring, String site) {
-    List<String> addresses =
-        ring.party(site).stream()
-            .flatMap(known -> ring.history(site).stream())
-            .map(Ring.Party::address)
-            .toList();
-    return ring.parties(Role.DEVICE).stream()
-        .filter(device -> addresses.contains(device.address()))
-        .map(Ring.Party::name)
+    return lineage(ring, site).stream()
         .flatMap(
             device ->
                 inForce(ring, device, APPROVERS_SUFFIX, Role.AGENTS)
@@ -124,6 +115,45 @@ public final class RingSites {
         .filter(party -> isSite(ring, device))
         .map(Ring.Party::address)
         .map(at -> at.substring(0, at.lastIndexOf(':') + 1) + (firstPort(ring, device) + 1));
+  }
+
+  /**
+   * Returns the unrevoked nodes that a site would leave behind: those that no other site has taken
+   * over, and that have not moved to another host.
+   */
+  public static List<String> leftBy(Ring ring, String site) {
+    List<String> left = new ArrayList<>();
+    Stream.of(source(ring, site), coordinator(ring, site), approvers(ring, site))
+        .forEach(node -> node.ifPresent(left::add));
+    names(ring).stream()
+        .filter(other -> !other.equals(site))
+        .forEach(other -> left.removeAll(nodes(ring, other)));
+    left.removeIf(node -> hasMovedAway(ring, site, node));
+    return left;
+  }
+
+  /** Returns true if a node is on a host that the site's device and message server never had. */
+  public static boolean hasMovedAway(Ring ring, String site, String node) {
+    String at = ring.party(node).orElseThrow().address();
+    String host = at.substring(0, at.lastIndexOf(':') + 1);
+    return Stream.concat(Stream.of(site), ring.messageServerOf(site).map(Ring.Party::name).stream())
+        .flatMap(one -> ring.history(one).stream())
+        .noneMatch(one -> one.address().startsWith(host));
+  }
+
+  /** Returns a device, and then the revoked devices whose place it has taken at their address. */
+  private static List<String> lineage(Ring ring, String site) {
+    List<String> line = new ArrayList<>();
+    ring.party(site).ifPresent(known -> line.add(site));
+    for (int i = 0; i < line.size(); i++) {
+      String first = ring.history(line.get(i)).get(0).address();
+      for (Ring.Party device : ring.parties(Role.DEVICE)) {
+        if (device.revoked() && device.address().equals(first) && !line.contains(device.name())) {
+          line.add(device.name());
+        }
+      }
+    }
+    return line;
   }
 
   private static Optional<String> inForce(Ring ring, String site, String suffix, Role role) {

@@ -58,6 +58,7 @@ public record DeviceChanges(RingUpdater updater, Path home, HolderSettings holde
     Resharing resharing = new Resharing(updater, home, holders);
     List<String> leaving = named.stream().distinct().map(resharing::device).toList();
     resharing.order().remove(leaving, threshold);
+    resharing.retireSites(leaving, now);
     resharing.retire(leaving, now);
     return resharing.run(
         Order.keysOf(updater.ring(), leaving),

@@ -78,6 +78,16 @@ public final class Order {
     return new SiteSwap(ring, registered, replaced).applyTo(change, guards);
   }
 
+  /**
+   * Revokes the other nodes of those leaving devices that are sites.
+   *
+   * @param down the nodes that do not answer
+   * @return warnings for the administrator
+   */
+  public List<String> retireSites(List<String> leaving, List<String> down) {
+    return new SiteRetirement(ring, leaving, down).applyTo(change);
+  }
+
   /** Orders new shares for a key's present devices, without those that are revoked. */
   public Order refresh(Ring.KeySet key) {
     return order(key, key.record().threshold(), devices(ring, key), Optional.empty());

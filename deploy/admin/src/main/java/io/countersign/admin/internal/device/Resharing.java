@@ -6,6 +6,7 @@ import io.countersign.admin.internal.join.WelcomeFile;
 import io.countersign.admin.internal.join.WordsCheck;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.deploy.local.LocalRing;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -27,6 +28,7 @@ final class Resharing {
   private final LocalDevices local;
   private final Order order;
   private final Path home;
+  private final List<String> warnings = new ArrayList<>();
   private RemoteDevices remote = RemoteDevices.NONE;
 
   Resharing(RingUpdater updater, Path home, HolderSettings holders) {
@@ -93,12 +95,20 @@ final class Resharing {
     order.dismiss(leaving, now, down);
   }
 
+  /** See {@link Order#retireSites}. A stolen site goes even if the ring needs its nodes. */
+  void retireSites(List<String> leaving, boolean now) throws InterruptedException {
+    List<Sign> signs = now ? List.of() : updater.session().api().signs().signs();
+    warnings.addAll(
+        order.retireSites(
+            leaving, signs.stream().filter(one -> one.is(Sign.DOWN)).map(Sign::name).toList()));
+  }
+
   /** Has the order signed, and follows it. */
   ChangeResult run(
       List<Ring.KeySet> keys, List<String> joining, List<String> leaving, String ordered)
       throws IOException, InterruptedException {
     List<String> names = keys.stream().map(Ring.KeySet::name).toList();
-    List<String> warnings = order.swapSites(leaving.stream().findFirst());
+    warnings.addAll(order.swapSites(leaving.stream().findFirst()));
     if (joining.stream().noneMatch(remote::has)) {
       updater.summarizeBy(LocalOrderSummary::folded);
     }

@@ -6,26 +6,39 @@ import io.countersign.admin.internal.join.Installer;
 import io.countersign.admin.internal.join.Welcome;
 import io.countersign.admin.internal.join.WelcomeFile;
 import io.countersign.admin.internal.party.PartyChanges;
+import io.countersign.admin.internal.session.AnnouncedMove;
+import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.record.RingSites;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /**
- * The move of a node to another address.
+ * The move of a node, or of a whole site, to another address.
  *
+ * @param to as {@link SiteMove#addresses} reads it
  * @param force true to change the only coordinator although nodes are down
  */
-public record NodeMove(String name, Endpoint to, boolean force) {
+public record NodeMove(String name, String to, boolean force) {
   public ChangeResult apply(RingUpdater updater, Path home, WelcomeFile.Chooser output)
       throws IOException, InterruptedException {
     Ring now = updater.ring();
-    if (!PartyChanges.move(now, name, to).changesNothing() && !force) {
-      Handover.requireAllReachable(updater, name);
+    Map<String, Endpoint> moving = new LinkedHashMap<>(SiteMove.addresses(now, name, to));
+    List<String> nodes = List.copyOf(moving.keySet());
+    moving
+        .entrySet()
+        .removeIf(one -> PartyChanges.move(now, one.getKey(), one.getValue()).changesNothing());
+    if (!force) {
+      for (String node : moving.keySet()) {
+        Handover.requireAllReachable(updater, node);
+      }
     }
     WelcomeFile file = output.choose(name, List.of());
     updater.whenSigned(
@@ -35,17 +48,45 @@ public record NodeMove(String name, Endpoint to, boolean force) {
               .forEach(updater::report);
           new Installer(home, welcome, updater.ring(), updater::progress).updateParties(Map.of());
         });
-    return updater.apply(
-        ring -> PartyChanges.move(ring, name, to), warnings(now), name + " is at " + to);
+    AnnouncedMove announced = new AnnouncedMove(updater.session().folder());
+    List<ClientConfig.Coordinator> known = updater.session().config().coordinators();
+    Endpoint next = moving.get(known.get(0).name());
+    if (known.size() == 1 && next != null && !updater.session().isByCard()) {
+      announced.keep(known.get(0).name(), new Endpoint(next.host(), known.get(0).api().port()));
+    }
+    ChangeResult result =
+        updater.apply(
+            ring -> PartyChanges.move(ring, moving), warnings(now, moving), name + " is at " + to);
+    if (!result.outcome().isUnfinished()) {
+      for (String node : nodes) {
+        announced.forget(node);
+      }
+    }
+    return result;
   }
 
-  private List<String> warnings(Ring ring) {
-    Ring.Party node = ring.party(name).orElseThrow();
-    boolean otherHost = !Endpoint.parse(node.address()).host().equals(to.host());
+  private List<String> warnings(Ring ring, Map<String, Endpoint> moving) {
     List<String> lines = new ArrayList<>();
     lines.add(
-        "%s is out of service until it runs at %s. If it is down now, or is a heartbeat source or satellite, run 'countersign node install' with the welcome file on its machine."
-            .formatted(name, to));
+        "%s is out of service until it runs at %s. If it is down now%s, run 'countersign node install' with the welcome file on its machine."
+            .formatted(
+                name,
+                to,
+                RingSites.isSite(ring, name) ? "" : ", or is a heartbeat source or satellite"));
+    moving.forEach(
+        (node, address) -> {
+          Ring.Party party = ring.party(node).orElseThrow();
+          boolean otherHost = !Endpoint.parse(party.address()).host().equals(address.host());
+          lines.addAll(warnings(ring, party, otherHost));
+          if (otherHost && moving.size() == 1 && RingSites.isSite(ring, node)) {
+            lines.add("Only the device moves. To move its whole site, leave out the port.");
+          }
+        });
+    return lines;
+  }
+
+  private static List<String> warnings(Ring ring, Ring.Party node, boolean otherHost) {
+    List<String> lines = new ArrayList<>();
     if (node.role() == Role.COORDINATOR) {
       lines.add(
           "Check the address: without a coordinator, no record can correct it."
@@ -53,13 +94,32 @@ public record NodeMove(String name, Endpoint to, boolean force) {
                   ? " Requesters need the welcome file, and approvers a new connection file."
                   : ""));
     }
-    if (otherHost && ring.guard(name).isPresent()) {
+    // The sources of sites get the record from the nodes beside them.
+    List<String> told =
+        RingSites.names(ring).stream()
+            .flatMap(site -> RingSites.source(ring, site).stream())
+            .toList();
+    ring.guard(node.name())
+        .filter(guard -> otherHost && !told.containsAll(guard.sources()))
+        .ifPresent(
+            guard ->
+                lines.add(
+                    "Heartbeat sources on other machines need the welcome file, or the device stays disarmed"
+                        + (guard.heartbeat().erases() ? " and then ERASES its shares." : ".")));
+    if (otherHost
+        && ring.policy().delegations().served().stream()
+            .anyMatch(one -> one.node().equals(node.name()))) {
       lines.add(
-          "Heartbeat sources on other machines need the welcome file, or the device stays disarmed"
-              + (ring.guard(name).orElseThrow().heartbeat().erases()
-                  ? " and then ERASES its shares."
-                  : "."));
+          "The console of %s keeps its URL, to which passkeys are bound: keep that name pointing to the node."
+              .formatted(node.name()));
     }
+    ring.keysOf(node.name()).stream()
+        .filter(key -> ring.policy().custody().unlock(key.name()).equals(Custody.Storage.ARMING))
+        .forEach(
+            key ->
+                lines.add(
+                    "%1$s restarts, which locks its share of key %2$s until 'countersign key unlock %2$s'."
+                        .formatted(node.name(), key.name())));
     return lines;
   }
 }

@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Name;
@@ -14,6 +15,7 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SatellitePolicy;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -147,21 +149,39 @@ public final class PartyChanges {
   }
 
   public static RingChange move(Ring ring, String name, Endpoint address) {
+    return move(ring, Map.of(name, address));
+  }
+
+  /** Gives nodes new addresses. A held-key service on a node's former host follows it. */
+  public static RingChange move(Ring ring, Map<String, Endpoint> addresses) {
+    RingChange change = RingChange.of(ring);
+    addresses.forEach((name, address) -> move(ring, change, name, address));
+    return change;
+  }
+
+  private static void move(Ring ring, RingChange change, String name, Endpoint address) {
     RingRecord.PartyEntry old = existing(ring, name);
     require(
         !old.address().isEmpty(),
         name + " is a requester, which has no address: copy its directory to the new machine");
-    return RingChange.of(ring)
-        .put(
-            new RingRecord.PartyEntry(
-                name,
-                old.role(),
-                address.toString(),
-                old.identity(),
-                old.agreement(),
-                old.tls(),
-                old.formerTls(),
-                false));
+    change.put(
+        new RingRecord.PartyEntry(
+            name,
+            old.role(),
+            address.toString(),
+            old.identity(),
+            old.agreement(),
+            old.tls(),
+            old.formerTls(),
+            false));
+    ring.policy()
+        .delegations()
+        .address(name)
+        .map(Endpoint::parse)
+        .filter(at -> at.host().equals(Endpoint.parse(old.address()).host()))
+        .map(
+            at -> new Delegations.Service(name, new Endpoint(address.host(), at.port()).toString()))
+        .ifPresent(moved -> change.policy(policy -> policy.delegations(all -> all.with(moved))));
   }
 
   public static RingChange replace(Ring ring, JoinRequest request) {

@@ -1,5 +1,7 @@
 package io.countersign.admin.internal.session;
 
+import io.countersign.client.internal.CoordinatorConnection;
+import io.countersign.client.internal.Coordinators;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.deploy.client.ApiClient;
@@ -31,7 +33,16 @@ public record RequesterCredentials(ClientConfig config, NodeKeys keys, Clock clo
 
   @Override
   public ApiClient connect() {
-    return new ApiClient(config, keys, clock);
+    RecordFiles files = new RecordFiles(records().file(0));
+    return new ApiClient(
+        new Coordinators(
+            new AnnouncedMove(config.folder())
+                .addTo(config.coordinators()).stream()
+                    .map(
+                        one ->
+                            new CoordinatorConnection(
+                                one.name(), one.api().toString(), ring(), keys.tls(), files, clock))
+                    .toList()));
   }
 
   @Override

@@ -15,19 +15,24 @@ import io.countersign.admin.internal.host.SiteApprovers;
 import io.countersign.admin.internal.join.Installation;
 import io.countersign.admin.internal.join.Installer;
 import io.countersign.admin.internal.join.Welcome;
+import io.countersign.admin.internal.member.SiteMove;
 import io.countersign.admin.internal.party.DeviceRequest;
 import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.admin.internal.party.JoiningDevice;
+import io.countersign.admin.internal.party.PartyChanges;
+import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.record.RingSites;
 import io.countersign.protocol.testing.TestPeople;
@@ -157,6 +162,82 @@ class LaterHostTest {
     assertThat(node.url()).hasToString("https://203.0.113.7:7444");
     assertThat(node.ring().sequence()).isEqualTo(3);
     assertThat(new SiteApprovers(here).isDormant("par-approvers")).isFalse();
+  }
+
+  private List<String> retire(String site, String... down) {
+    Order order = new Order(ring, HolderSettings.DEFAULT);
+    List<String> warnings = order.retireSites(List.of(site), List.of(down));
+    sign(order.dismiss(List.of(site), false, List.of()).change());
+    return warnings;
+  }
+
+  private Map<String, Endpoint> move(String site, String to) {
+    Map<String, Endpoint> addresses = SiteMove.addresses(ring, site, to);
+    sign(PartyChanges.move(ring, addresses));
+    return addresses;
+  }
+
+  @Test
+  void oneRecordRetiresAllNodesOfASiteUnlessTheRingNeedsThem() throws IOException {
+    begin(2, true);
+    join(site(home, "par", "par.example", false), Optional.empty());
+    assertThatThrownBy(() -> retire("fra", "ams-pulse"))
+        .hasMessageContaining("too few heartbeats: start ams-pulse");
+    assertThatThrownBy(() -> retire("fra", "ams-coordinator"))
+        .hasMessageContaining("start ams-coordinator");
+
+    assertThat(retire("fra")).singleElement().asString().contains("Two coordinators");
+
+    assertThat(RingSites.nodes(ring, "fra")).containsExactly("fra");
+    assertThat(ring.policy().custody().leaving()).containsExactly("fra");
+    assertThat(sources("ams")).containsExactly("ams-pulse", "par-pulse").isEqualTo(sources("fra"));
+    assertThat(retire("par")).anyMatch(line -> line.contains("ams will need 1"));
+  }
+
+  @Test
+  void aRebuiltSiteMovesWithTheNodesThatItInheritedAndKeepsThem() throws IOException {
+    begin(1, true);
+    List<RingRecord.PartyEntry> own =
+        site(home, "fra2", "fra.example", false).parties().subList(0, 2);
+    join(new NewDevice("fra2", own, "fra.example:7101", List.of(), List.of()), Optional.of("fra"));
+    assertThat(RingSites.leftBy(ring, "fra")).isEmpty();
+
+    move("fra2", "New.Example");
+
+    assertThat(RingSites.nodes(ring, "fra2"))
+        .map(node -> ring.party(node).orElseThrow().address())
+        .containsExactly(
+            "new.example:7100", "new.example:7102", "new.example:7103", "new.example:7105");
+    assertThat(ring.party("ams").orElseThrow().address()).isEqualTo("ams.example:7100");
+    assertThat(
+            PartyChanges.move(ring, SiteMove.addresses(ring, "fra2", "new.example"))
+                .changesNothing())
+        .isTrue();
+  }
+
+  @Test
+  void aMoveCollectsNodesThatWereLeftBehindButNotThoseThatMovedAway() throws IOException {
+    begin(1, true);
+    assertThat(move("fra", "new.example:7100")).containsOnlyKeys("fra");
+    move("fra-coordinator", "ams.example:7200");
+
+    assertThat(move("fra", "new.example")).containsOnlyKeys("fra", "fra-pulse", "fra-approvers");
+    assertThat(RingSites.leftBy(ring, "fra")).containsExactly("fra-pulse", "fra-approvers");
+    assertThat(move("ams", "2001:db8::7").get("fra-coordinator")).hasToString("[2001:db8::7]:7200");
+    assertThatThrownBy(() -> move("fra", "a.example,b.example"))
+        .hasMessageContaining("as many hosts");
+    assertThatThrownBy(() -> move("fra-pulse", "a.example")).hasMessageContaining("HOST:PORT");
+  }
+
+  @Test
+  void aHeldKeyServiceMovesWithItsSite() throws IOException {
+    begin(1, false);
+    Delegations.Service service = new Delegations.Service("fra-approvers", "fra.example:7300");
+    sign(RingChange.of(ring).policy(policy -> policy.delegations(all -> all.with(service))));
+
+    move("fra", "new.example");
+
+    assertThat(ring.policy().delegations().address("fra-approvers")).contains("new.example:7300");
   }
 
   @Test

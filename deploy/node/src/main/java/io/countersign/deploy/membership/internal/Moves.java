@@ -72,6 +72,24 @@ public final class Moves {
           coordinator.scheduling(),
           coordinator.tokens());
     }
+    if (part instanceof NodeConfig.AgentsPart agents) {
+      return new NodeConfig.AgentsPart(
+          agents.cards(),
+          agents.people(),
+          agents
+              .heldKeys()
+              .map(held -> new NodeConfig.HeldKeys(host.apply(held.listen()), held.folder())),
+          agents
+              .console()
+              .map(
+                  web ->
+                      new NodeConfig.Console(
+                          web.url(),
+                          host.apply(web.listen()),
+                          web.folder(),
+                          web.api(),
+                          web.tls())));
+    }
     if (part instanceof NodeConfig.ServicePart service) {
       return new NodeConfig.ServicePart(
           service.folder(),

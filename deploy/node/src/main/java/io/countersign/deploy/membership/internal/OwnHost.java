@@ -76,24 +76,6 @@ public record OwnHost(Network network) {
     Optional<Endpoint> api = config.bind().api();
     if (part instanceof NodeConfig.CoordinatorPart coordinator) {
       api = api.map(binding(coordinator.api()));
-    } else if (part instanceof NodeConfig.AgentsPart agents) {
-      part =
-          new NodeConfig.AgentsPart(
-              agents.cards(),
-              agents.people(),
-              agents
-                  .heldKeys()
-                  .map(held -> new NodeConfig.HeldKeys(own.apply(held.listen()), held.folder())),
-              agents
-                  .console()
-                  .map(
-                      web ->
-                          new NodeConfig.Console(
-                              web.url(),
-                              own.apply(web.listen()),
-                              web.folder(),
-                              web.api(),
-                              web.tls())));
     } else {
       part = Moves.part(part, own, config.isBehindMessageServer());
     }

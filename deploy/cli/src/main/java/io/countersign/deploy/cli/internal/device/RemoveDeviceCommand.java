@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Remove signing devices, and make their shares useless.",
       "Their keys are reshared among the other devices, and then they are revoked. In a local ring"
-          + " the command also stops them and destroys their files, except the logs.",
+          + " the command also stops them and destroys their files, except the logs. A site's other nodes leave with its device.",
       "Example: countersign device remove emerald",
       ChangeOptions.EXITS
     },

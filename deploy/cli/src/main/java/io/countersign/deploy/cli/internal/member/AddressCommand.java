@@ -2,12 +2,10 @@ package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.member.NodeMove;
-import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.Writes;
-import io.countersign.deploy.config.Endpoint;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -20,10 +18,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "address",
     description = {
-      "Give a node another address.",
+      "Give a node or a whole site another address.",
       "Other nodes use the new address at once. The node restarts, and listens there. If the host"
           + " changes, its API or guard port moves with it, and you copy its directory to that"
           + " host.",
+      "Example: countersign node address par paris.example.org",
       "Example: countersign node address amber host9.example.org:7100",
       ChangeOptions.EXITS
     },
@@ -33,10 +32,14 @@ public final class AddressCommand implements Callable<Integer> {
 
   @Mixin private ChangeOptions change = new ChangeOptions();
 
-  @Parameters(index = "0", paramLabel = "NAME", description = "The node.")
+  @Parameters(index = "0", paramLabel = "NAME", description = "The node or site.")
   private String name = "";
 
-  @Parameters(index = "1", paramLabel = "HOST:PORT", description = "Its new address.")
+  @Parameters(
+      index = "1",
+      paramLabel = "HOST:PORT",
+      description =
+          "Its new address. Without a port, all nodes of the site move; a site of two hosts takes HOST,HOST.")
   private String address = "";
 
   @Option(
@@ -52,10 +55,10 @@ public final class AddressCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Endpoint to = JoinRequest.endpoint(address);
+
     try (RingUpdater updater = change.open(options)) {
       return options.report(
-          new NodeMove(name, to, force)
+          new NodeMove(name, address, force)
               .apply(
                   updater,
                   options.home(),
