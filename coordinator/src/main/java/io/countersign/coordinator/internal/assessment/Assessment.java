@@ -50,6 +50,7 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
       if (signs.isPresent()) {
         findings.addAll(new PartyFindings(ring, parties).find());
       }
+      new SiteFindings(ring, orders).explain(findings);
     }
     facts.reports().map(ArchiveFindings::of).ifPresent(findings::addAll);
     findings.addAll(AuthorityFindings.of(facts.authorities(), facts.now(), Cures.hasSites(ring)));

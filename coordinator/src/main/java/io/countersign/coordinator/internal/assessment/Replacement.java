@@ -10,7 +10,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -194,14 +193,6 @@ final class Replacement {
             steps.add(
                 Cures.run("key reshare", names, options.toArray(String[]::new)).administered()));
     steps.add(Cures.run("device remove", successors.keySet(), "--revoke-now").administered());
-    for (String old : successors.keySet()) {
-      Stream.of(
-              RingSites.source(ring, old),
-              RingSites.approvers(ring, old)
-                  .filter(node -> RingSites.cardsAt(ring, node).isEmpty()))
-          .flatMap(Optional::stream)
-          .forEach(node -> steps.add(Step.run("member", "revoke", node).administered()));
-    }
     return steps;
   }
 

@@ -2,6 +2,8 @@ package io.countersign.coordinator.internal.assessment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.admin.internal.device.HolderSettings;
+import io.countersign.admin.internal.device.Order;
 import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.protocol.ceremony.Plan;
@@ -16,14 +18,20 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SiteCureTest {
-  @Test
-  void aSitesDeviceIsFollowedByASiteOfTheSameBuild(@TempDir Path home) throws IOException {
-    TestRing made = TestRing.of(2, 3);
-    Ring ring = made.freshRing();
+  private final TestRing made = TestRing.of(2, 3);
+  private final Ring ring = made.freshRing();
+  private final TestPeople people = new TestPeople(made);
+
+  @BeforeEach
+  void addSite(@TempDir Path home) throws IOException {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
     RingChange change = RingChange.of(ring);
     for (Plan.Seat seat : Site.parse("fra", "fra.example", false).withApprovers().seats()) {
       Newcomer node = Newcomer.of(home, seat.name());
@@ -32,7 +40,56 @@ class SiteCureTest {
     }
     HeartbeatPolicy policy =
         new HeartbeatPolicy(1, List.of("fra-pulse"), Duration.ofMinutes(1), HeartbeatPolicy.NEVER);
-    new TestPeople(made).take(ring, change.guard(GuardPolicy.of("fra", policy)));
+    people.take(ring, change.guard(GuardPolicy.of("fra", policy)));
+  }
+
+  private List<String> curesForASilentSite() {
+    List<Sign> silent =
+        Stream.of("fra-pulse", "fra-approvers")
+            .map(node -> new Sign(node, Sign.DOWN, -1, ""))
+            .toList();
+    return Assessment.of(new TestReports(ring).state("down", "fra").signs(silent).facts())
+        .findings()
+        .stream()
+        .filter(finding -> finding.subject().contains(" fra"))
+        .flatMap(finding -> finding.cure().stream())
+        .map(Step::line)
+        .toList();
+  }
+
+  @Test
+  void theNodesOfARetiredSiteAreRemovedAndNotStarted() {
+    people.take(ring, RingChange.of(ring).retire("fra"));
+
+    assertThat(curesForASilentSite()).containsOnly("countersign device remove fra");
+  }
+
+  @Test
+  void aJoiningSiteIsInstalledAndNotStartedOrReplaced() {
+
+    people.take(
+        ring,
+        new Order(ring, HolderSettings.DEFAULT)
+            .add(ring.swa(), List.of("fra"), Optional.empty())
+            .change());
+
+    assertThat(curesForASilentSite())
+        .containsExactly(
+            "countersign node welcome --output fra.welcome",
+            "sudo countersign ring join fra.welcome --fingerprint " + ring.genesis().hex(),
+            "sudo countersign doctor",
+            "countersign key reshare swa --cancel");
+  }
+
+  @Test
+  void aLeavingSiteIsNotRemovedAgain() {
+    people.take(ring, RingChange.of(ring).leave("fra"));
+
+    assertThat(curesForASilentSite()).isNotEmpty().noneMatch(line -> line.contains("device re"));
+  }
+
+  @Test
+  void aSitesDeviceIsFollowedByASiteOfTheSameBuild() {
 
     assertThat(Replacement.prepare(ring, "fra", "fra2"))
         .extracting(step -> String.join(" ", step.command()))

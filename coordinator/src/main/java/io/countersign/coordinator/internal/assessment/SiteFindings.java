@@ -1,0 +1,120 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.CustodyView;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.record.RingSites;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Corrects the findings for silent nodes of sites that are joining, leaving or retired. */
+record SiteFindings(Ring ring, List<CustodyView.Order> orders) {
+  private static final List<FindingCause> SILENCES =
+      List.of(
+          FindingCause.DEVICE_DOWN,
+          FindingCause.SOURCE_DOWN,
+          FindingCause.SOURCE_UNKNOWN,
+          FindingCause.COORDINATOR_DOWN,
+          FindingCause.COORDINATOR_UNKNOWN,
+          FindingCause.APPROVERS_DOWN,
+          FindingCause.APPROVERS_UNKNOWN);
+
+  void explain(List<Finding> findings) {
+    for (Ring.Party device : ring.parties(Role.DEVICE)) {
+      String site = device.name();
+      if (!RingSites.isSite(ring, site)) {
+        continue;
+      }
+      if (device.revoked()) {
+        List<String> unused = unused(site);
+        findings.replaceAll(one -> isSilence(one, unused) ? leftOver(one, site) : one);
+      } else if (ring.policy().custody().leaving().contains(site)) {
+        findings.replaceAll(one -> isSilence(one, List.of(site)) ? leaving(one, site) : one);
+      } else if (isNew(device)
+          && findings.stream().anyMatch(one -> isSilence(one, List.of(site)))) {
+        findings.removeIf(one -> isSilence(one, RingSites.leftBy(ring, site)));
+        findings.replaceAll(one -> isSilence(one, List.of(site)) ? joining(one, site) : one);
+      }
+    }
+  }
+
+  private static boolean isSilence(Finding finding, List<String> nodes) {
+    return SILENCES.stream().anyMatch(finding::has)
+        && nodes.stream().anyMatch(node -> finding.subject().endsWith(" " + node));
+  }
+
+  /**
+   * Returns true for a device that waits for its first share on a new host, and not on a rebuilt
+   * one.
+   */
+  private boolean isNew(Ring.Party device) {
+    return ring.keysOf(device.name()).isEmpty()
+        && ring.policy().custody().reshares().stream()
+            .anyMatch(order -> order.holder(device.name()).isPresent())
+        && ring.parties(Role.DEVICE).stream()
+            .noneMatch(old -> old.revoked() && old.address().equals(device.address()));
+  }
+
+  /**
+   * Returns a retired site's nodes that have no cards. A revoked device that still counts for a key
+   * is yet to be replaced.
+   */
+  private List<String> unused(String site) {
+    return !ring.keysOf(site).isEmpty()
+        ? List.of()
+        : RingSites.leftBy(ring, site).stream()
+            .filter(node -> RingSites.cardsAt(ring, node).isEmpty())
+            .toList();
+  }
+
+  private static Finding leftOver(Finding finding, String site) {
+    return with(
+        finding,
+        "is left over from the retired site " + site,
+        List.of(Step.run("device", "remove", site).administered()));
+  }
+
+  private Finding leaving(Finding finding, String site) {
+    boolean awaited =
+        orders.stream()
+            .filter(CustodyView.Order::blocked)
+            .flatMap(order -> order.waitingFor().stream())
+            .anyMatch(wait -> wait.device().equals(site));
+    return awaited
+        ? finding
+        : with(
+            finding,
+            "is leaving the ring, and " + finding.text(),
+            List.of(Cures.start(ring, site).onlyIf("this lasts")));
+  }
+
+  private Finding joining(Finding finding, String site) {
+    String absent = "it is not installed yet";
+    String welcome = site + ".welcome";
+    List<String> words = new ArrayList<>(List.of(welcome, "--fingerprint", ring.genesis().hex()));
+    if (RingSites.coordinator(ring, site).isPresent()) {
+      words.addAll(List.of("--database-url", "URL", "--database-password-file", "FILE"));
+    }
+    return with(
+        finding,
+        "is joining the ring, and " + finding.text(),
+        List.of(
+            Step.run("node", "welcome", "--output", welcome).at("administrator").onlyIf(absent),
+            Cures.at(ring, site, Cures.run("ring join", words)).onlyIf(absent),
+            Cures.at(ring, site, Step.run("doctor")).onlyIf("it is installed"),
+            Cures.run(
+                    "key reshare",
+                    ring.policy().custody().reshares().stream()
+                        .filter(order -> order.holder(site).isPresent())
+                        .map(Custody.Reshare::key)
+                        .toList(),
+                    "--cancel")
+                .administered()
+                .onlyIf(Cures.IF_LOST)));
+  }
+
+  private static Finding with(Finding finding, String text, List<Step> cure) {
+    return new Finding(finding.cause(), finding.subject(), finding.state(), text, cure);
+  }
+}
