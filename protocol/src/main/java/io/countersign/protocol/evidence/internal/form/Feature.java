@@ -89,6 +89,7 @@ public enum Feature {
 
   /** Shares that are open for an order wait longer for a new device. */
   HOLDS_FOR_NEW_DEVICES(6),
+
   /** One person pauses signing, and a quorum resumes it. */
   PAUSES(6);
 
