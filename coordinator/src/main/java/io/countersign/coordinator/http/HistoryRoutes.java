@@ -181,21 +181,19 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
       throw notEnded(entry.id());
     }
     requireShareable(entry);
-    NamedFile file = entry.file();
-    if (file != null && file.format().equals("jws")) {
-      throw withheld(entry, CREDENTIAL);
-    }
   }
 
   private static Problem notEnded(String id) {
     return Problem.notFound("no request " + id + " has ended");
   }
 
-  private static void requireShareable(HistoryEntry entry) {
+  /** Applies the checks that a console and a card have in common. */
+  static void requireShareable(HistoryEntry entry) {
     if (!entry.state().equals(RequestView.SIGNED)) {
       throw Problem.notSigned("the request is " + entry.state(), entry.id());
     }
-    if (entry.purpose().equals("jws")) {
+    NamedFile file = entry.file();
+    if (entry.purpose().equals("jws") || (file != null && file.format().equals("jws"))) {
       throw withheld(entry, CREDENTIAL);
     }
   }

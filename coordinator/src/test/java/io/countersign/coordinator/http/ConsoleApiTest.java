@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.coordinator.internal.history.HistoryEntry;
 import io.countersign.protocol.evidence.Dissent;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
@@ -15,6 +16,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.sealed.Answer;
 import io.countersign.protocol.internal.sealed.Call;
 import io.countersign.protocol.internal.sealed.SealedSender;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.testing.TestDelegation;
@@ -286,6 +288,39 @@ class ConsoleApiTest {
     assertThat(overview("/expiries").findValuesAsText("name"))
         .contains("ada", "device-1")
         .doesNotContain("agent-1-1");
+  }
+
+  @Test
+  void theEvidenceOfAJwsIsWithheldUnderThePurposeDocumentToo() {
+    HistoryRoutes.requireShareable(signedDocument("rpm"));
+    assertThatThrownBy(() -> HistoryRoutes.requireShareable(signedDocument("jws")))
+        .isInstanceOf(Problem.class);
+  }
+
+  private static HistoryEntry signedDocument(String format) {
+    String hash = "ab".repeat(32);
+    return new HistoryEntry(
+        hash,
+        "signed",
+        1,
+        2,
+        TestRing.MAIN,
+        "document",
+        "",
+        TestRing.REQUESTER,
+        "a",
+        1,
+        hash,
+        "",
+        Map.of(),
+        "",
+        List.of(),
+        List.of(),
+        "",
+        null,
+        new NamedFile("a", 1, hash, format, Map.of()),
+        null,
+        null);
   }
 
   @Test
