@@ -199,7 +199,10 @@ public final class PauseRelay {
         Comparator.comparing((PauseBook.Entry one) -> peer.due.containsKey(one.id()))
             .thenComparing(one -> peer.due.getOrDefault(one.id(), now)));
     for (PauseBook.Entry entry : entries.subList(0, Math.min(PER_ROUND, entries.size()))) {
-      Optional<PauseMessage> message = entry.isResumed() ? end(entry) : hold(entry.signed(), peer);
+      Optional<PauseMessage> message =
+          entry.isResumed()
+              ? end(entry).or(() -> askReceipt(entry, peer))
+              : hold(entry.signed(), peer);
       peer.due.put(entry.id(), now.plus(message.isPresent() ? RESEND : RECONSIDER));
       message.ifPresent(one -> send.accept(device, DeviceProtocol.enclose(one)));
     }
@@ -211,6 +214,13 @@ public final class PauseRelay {
             ? Optional.of("")
             : receipts(pause.id(), /* ended= */ false).values().stream().findFirst();
     return voucher.map(text -> new PauseMessage.Hold(pause.text(), text));
+  }
+
+  /** Asks a device to confirm a pause that it lists, so that people see where it still holds. */
+  private static Optional<PauseMessage> askReceipt(PauseBook.Entry entry, Peer peer) {
+    return peer.listed.containsKey(entry.id()) && !peer.held.containsKey(entry.id())
+        ? Optional.of(new PauseMessage.Hold(entry.signed().text(), ""))
+        : Optional.empty();
   }
 
   private Optional<PauseMessage> end(PauseBook.Entry entry) {

@@ -54,10 +54,11 @@ record PauseViews(PauseRelay relay) {
   private PauseView view(PauseBook.Entry entry, Optional<String> caller, int most) {
     Ring ring = relay.ring();
     Pause pause = entry.pause();
-    Map<String, String> receipts = relay.receipts(entry.id(), entry.isResumed());
     Resumers resumers = Resumers.of(ring, pause, relay.now());
     List<String> people = resumers.people();
-    String state = state(entry, receipts.keySet());
+    boolean ended = isEnded(entry, resumers);
+    Map<String, String> receipts = relay.receipts(entry.id(), ended);
+    String state = state(entry, ended, receipts.keySet());
     List<String> resumedBy =
         state.equals(PauseView.RESUMED)
             ? entry.resumes().stream()
@@ -98,8 +99,18 @@ record PauseViews(PauseRelay relay) {
         waiting);
   }
 
-  private String state(PauseBook.Entry entry, Set<String> confirmed) {
-    if (entry.isResumed()) {
+  /**
+   * Returns false also if a device still has the pause and would reject its end, because a resumer
+   * has since left. People must then resume again.
+   */
+  private boolean isEnded(PauseBook.Entry entry, Resumers resumers) {
+    return entry.isResumed()
+        && (relay.holders(entry.id()).isEmpty()
+            || resumers.suffice(resumers.counting(entry.id(), entry.resumes()).keySet()));
+  }
+
+  private String state(PauseBook.Entry entry, boolean ended, Set<String> confirmed) {
+    if (ended) {
       return relay.holders(entry.id()).isEmpty() ? PauseView.RESUMED : PauseView.RESUMING;
     }
     return PauseReceipt.unstopped(relay.ring(), entry.pause(), confirmed).isEmpty()

@@ -175,8 +175,25 @@ class PauseRelayTest {
     people.take(ring, RingChange.of(ring).revoke("bo"));
     devices.put("device-3", away);
 
-    assertThat(settle().state()).isEqualTo(PauseView.RESUMING);
+    assertThat(settle().state()).isEqualTo(PauseView.PAUSING);
     assertThat(settle().resumedBy()).containsExactly("ada");
+    resume("cy");
+    assertThat(settle().state()).isEqualTo(PauseView.RESUMED);
+  }
+
+  /** The command, the console and the findings offer to resume only a pause that is in force. */
+  @Test
+  void devicesRestoredWithThePauseAfterAResumerLeftCanBeResumed() {
+    settle("device-1", "device-2", "device-3");
+    Map<String, FakeDevice> backup = Map.copyOf(devices);
+    settle("device-1", "device-2", "device-3");
+    resume("ada", "bo");
+    assertThat(settle().state()).isEqualTo(PauseView.RESUMED);
+    people.take(ring, RingChange.of(ring).revoke("bo"));
+    devices.putAll(backup);
+
+    assertThat(settle().state()).isEqualTo(PauseView.STOPPED);
+    assertThat(settle().receipts()).hasSize(3);
     resume("cy");
     assertThat(settle().state()).isEqualTo(PauseView.RESUMED);
   }
