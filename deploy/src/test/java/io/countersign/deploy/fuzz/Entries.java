@@ -1,6 +1,7 @@
 package io.countersign.deploy.fuzz;
 
 import io.countersign.acme.internal.AcmeParts;
+import io.countersign.admin.internal.devicelog.DeviceLogParts;
 import io.countersign.client.internal.link.BroadcastParts;
 import io.countersign.client.internal.link.DeliveryParts;
 import io.countersign.client.internal.link.JoseParts;
@@ -43,6 +44,7 @@ public final class Entries {
     ALL.put("ed25519", Entries::edwards);
     ALL.put("arguments", Arguments::parts);
     ALL.put("custody", Custodies::parts);
+    ALL.put("device-logs", DeviceLogParts::parts);
     ALL.put("identities", Identities::parts);
     ALL.put("journals", Journals::parts);
     ALL.put("key-stores", KeyStores::parts);

@@ -194,6 +194,26 @@ class DeviceLogsTest {
   }
 
   @Test
+  void aUseWhoseVoteIsInAnEarlierGapLeavesItsPeriodIncomplete() throws Exception {
+    SignedRequest slow = sign("slow", "");
+    logs.log(1).commit(List.of(WrittenLogs.vote(slow, List.of())));
+    Path lost = logs.tail(1);
+    logs.witness();
+    logs.witness();
+    Files.delete(lost);
+    since = nextDay();
+    SignedRequest other = logs.request("swa", "of another key");
+    logs.log(1).commit(List.of(WrittenLogs.vote(other, List.of())));
+    logs.log(1).commit(List.of(WrittenLogs.release(other)));
+    assertThat(read(this::withoutThird).complete()).isTrue();
+
+    logs.log(1).commit(List.of(WrittenLogs.release(slow)));
+    requireIncomplete(this::withoutThird, "the vote for a use of its share is missing");
+    since = nextDay();
+    assertThat(read(this::withoutThird).complete()).isTrue();
+  }
+
+  @Test
   void anEditedFileIsAGapEvenIfItsLinksAreRepaired() throws Exception {
     sign("hidden", "", 1, 3);
     List<String> lines = Files.readAllLines(logs.tail(1));

@@ -16,6 +16,8 @@ import java.util.Optional;
  * that the reader may not see. Times are Unix seconds by the device's clock.
  *
  * @param record the number of the device's configuration record
+ * @param otherVotes the {@link #tag}s of the votes that the question excludes and whose use may
+ *     follow in a later excerpt
  * @param seals all of the stretch, for comparison with the heads that other devices witnessed
  * @param witnessed the heads of other devices' logs
  * @param last true if the stretch ends at the log's head
@@ -24,12 +26,17 @@ public record LogExcerpt(
     LogQuestion question,
     long record,
     List<Vote> votes,
+    List<String> otherVotes,
     List<Use> uses,
     List<Seal> seals,
     List<HeadStatement> witnessed,
     List<Gap> gaps,
     LogQuestion.Position next,
     boolean last) {
+  public LogExcerpt {
+    LogQuestion.require(otherVotes.stream().allMatch(tag -> Hex.spells(tag, 32)), "malformed tag");
+  }
+
   /**
    * The fields of a request that identify its document.
    *

@@ -54,6 +54,7 @@ public final class ExcerptReader {
   private final List<HeadStatement> witnessed = new ArrayList<>();
   private final List<LogExcerpt.Gap> gaps = new ArrayList<>();
   private final Set<String> unwanted = new HashSet<>();
+  private final Set<String> otherVotes = new HashSet<>();
   private LogQuestion.Position position;
   private boolean rolledBack;
   private long size;
@@ -84,7 +85,16 @@ public final class ExcerptReader {
 
   private LogExcerpt excerpt(boolean last) {
     return new LogExcerpt(
-        question, ring.sequence(), votes, uses, seals, witnessed, gaps, position, last);
+        question,
+        ring.sequence(),
+        votes,
+        otherVotes.stream().map(LogExcerpt::tag).sorted().toList(),
+        uses,
+        seals,
+        witnessed,
+        gaps,
+        position,
+        last);
   }
 
   /** Passes over the rest of a segment. The next segment's first link shows any loss. */
@@ -135,7 +145,8 @@ public final class ExcerptReader {
   }
 
   private boolean isFull() {
-    return size >= EXCERPT_BYTES || position.offset() - question.after().offset() >= READ_BYTES;
+    return size + 70L * otherVotes.size() >= EXCERPT_BYTES
+        || position.offset() - question.after().offset() >= READ_BYTES;
   }
 
   private void sealed(LogQuestion.Position seal) {
@@ -172,6 +183,7 @@ public final class ExcerptReader {
     switch (entry.kind()) {
       case EventWriter.VOTE -> vote(entry, id);
       case EventWriter.RELEASE, EventWriter.HOP_START -> {
+        otherVotes.remove(id);
         if (!unwanted.contains(id)) {
           uses.add(new LogExcerpt.Use(LogExcerpt.tag(id), at));
           size += 100;
@@ -197,6 +209,7 @@ public final class ExcerptReader {
     SigningRequest request = SignedRequest.again(entry.text("signed"));
     if (!isWanted(request)) {
       unwanted.add(id);
+      otherVotes.add(id);
       return;
     }
     String mandate = entry.has("mandate") ? entry.text("mandate") : "";

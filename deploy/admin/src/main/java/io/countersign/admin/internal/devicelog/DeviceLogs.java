@@ -106,10 +106,11 @@ public record DeviceLogs(
         new Scope(
             key.isEmpty() ? keys : List.of(key), requester, digests, 0, SigningRequest.LAST_SECOND);
     Reading reading = new Reading(this, scope);
-    try (Merge merge = new Merge(scope, clock.instant(), reading::couldSign)) {
-      List<String> reasons = reading.into(merge);
+    try (Merge merge = new Merge(scope, clock.instant(), reading)) {
+      reading.into(merge);
       List<LoggedRequest> found = new ArrayList<>();
       merge.forEach(found::add);
+      List<String> reasons = reading.reasons();
       return new Found(found, reasons.isEmpty(), reasons);
     }
   }
@@ -150,8 +151,8 @@ public record DeviceLogs(
   public Summary compare(Scope scope, Listener listener, Consumer<LoggedRequest> reader)
       throws IOException, InterruptedException {
     Reading reading = new Reading(this, scope);
-    try (Merge merge = new Merge(scope, clock.instant(), reading::couldSign)) {
-      List<String> reasons = reading.into(merge);
+    try (Merge merge = new Merge(scope, clock.instant(), reading)) {
+      reading.into(merge);
       // The history comes second, so that it has all that was logged. An open request is listed
       // by the time of its acceptance, which may be long before the period.
       readHistory(scope, "state", "open", listener, merge);
@@ -163,7 +164,7 @@ public record DeviceLogs(
           merge);
       Map<LoggedRequest.Result, Long> counts = new TreeMap<>();
       merge.forEach(reader.andThen(one -> counts.merge(one.result(), 1L, Long::sum)));
-      return Summary.of(scope, counts, reasons, reading.lines());
+      return Summary.of(scope, counts, reading.reasons(), reading.lines());
     }
   }
 

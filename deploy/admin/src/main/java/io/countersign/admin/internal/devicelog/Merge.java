@@ -11,8 +11,10 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -26,24 +28,18 @@ final class Merge implements Closeable {
 
   private record Listed(LogExcerpt.Request request, String state, long ended) {}
 
-  /** Tells if a signature could have come of a key's shares at these devices. */
-  @FunctionalInterface
-  interface Threshold {
-    boolean isMet(String key, List<String> devices, long time);
-  }
-
   private final SortedLines lines = new SortedLines();
   private final Scope scope;
-  private final Threshold threshold;
+  private final Reading reading;
 
   /** From this time on, a request may have gone on while the logs were read. */
   private final long recent;
 
   private boolean compares;
 
-  Merge(Scope scope, Instant start, Threshold threshold) {
+  Merge(Scope scope, Instant start, Reading reading) {
     this.scope = scope;
-    this.threshold = threshold;
+    this.reading = reading;
     this.recent = start.getEpochSecond() - SignedRequest.CLOCK_SKEW_SECONDS;
   }
 
@@ -53,6 +49,9 @@ final class Merge implements Closeable {
       if (scope.includes(vote.request())) {
         lines.add(LogExcerpt.tag(vote.request().id()) + "v", new Voted(device, vote));
       }
+    }
+    for (String tag : excerpt.otherVotes()) {
+      lines.add(tag + "o", device);
     }
     for (LogExcerpt.Use use : excerpt.uses()) {
       lines.add(use.tag() + "u", new Used(device, use.at()));
@@ -103,6 +102,10 @@ final class Merge implements Closeable {
       Listed next = lines.take(Listed.class);
       listed = listed == null || listed.ended() == 0 ? next : listed;
     }
+    Set<String> excluded = new HashSet<>();
+    while (lines.key().equals(tag + "o")) {
+      excluded.add(lines.take(String.class));
+    }
     Map<String, Long> used = new TreeMap<>();
     while (lines.key().equals(tag + "u")) {
       Used use = lines.take(Used.class);
@@ -113,6 +116,12 @@ final class Merge implements Closeable {
       Voted vote = lines.take(Voted.class);
       voted.put(vote.device(), vote);
     }
+    used.forEach(
+        (device, at) -> {
+          if (scope.includes(at) && !voted.containsKey(device) && !excluded.contains(device)) {
+            reading.lacksVote(device, at);
+          }
+        });
     voted.keySet().retainAll(used.keySet());
     if (voted.isEmpty()) {
       return unlogged(listed);
@@ -181,7 +190,7 @@ final class Merge implements Closeable {
       return LoggedRequest.Result.UNWRAPPED;
     }
     boolean underWay = listed.ended() == 0 && time >= recent;
-    return !underWay && threshold.isMet(request.key(), devices, time)
+    return !underWay && reading.couldSign(request.key(), devices, time)
         ? LoggedRequest.Result.UNREPORTED
         : LoggedRequest.Result.UNFINISHED;
   }

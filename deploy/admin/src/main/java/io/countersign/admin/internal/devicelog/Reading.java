@@ -4,6 +4,7 @@ import io.countersign.protocol.internal.node.LogExcerpt;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -28,14 +29,21 @@ final class Reading {
         .forEach(device -> logs.putIfAbsent(device.name(), new RemoteLog(device)));
   }
 
-  /** Reads the logs, and returns the reasons why a signature could be in none of them. */
-  List<String> into(Merge merge) throws IOException, InterruptedException {
+  void into(Merge merge) throws IOException, InterruptedException {
     try (Witnesses witnesses = new Witnesses()) {
       round(merge, witnesses, logs.keySet());
       // A log that was read later may have witnessed newer entries of one that was read earlier.
       round(merge, witnesses, Set.of());
       witnesses.judge(logs);
     }
+  }
+
+  void lacksVote(String device, long used) {
+    Objects.requireNonNull(logs.get(device)).lacksVote(used);
+  }
+
+  /** Returns the reasons why a signature could be in none of the logs, once they are merged. */
+  List<String> reasons() {
     return Stream.concat(
             epochs.stream().flatMap(epoch -> epoch.shortfall(logs).stream()),
             logs.values().stream()

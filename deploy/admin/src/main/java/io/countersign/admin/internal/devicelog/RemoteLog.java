@@ -105,6 +105,20 @@ final class RemoteLog {
     }
   }
 
+  /**
+   * Notes a use of a share for an unknown request. Without an earlier gap, it only repeats a use
+   * that the question excludes.
+   */
+  void lacksVote(long used) {
+    if (gaps.stream().anyMatch(gap -> gap.from() - SignedRequest.CLOCK_SKEW_SECONDS <= used)) {
+      lacks(
+          new LogExcerpt.Gap(
+              used,
+              used,
+              "the vote for a use of its share is missing; put earlier archives back into log/archive"));
+    }
+  }
+
   /** Returns the number of the device's configuration record. */
   long record() {
     return record;
