@@ -37,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** A device under a pause, with a coordinator that does not honour it. */
@@ -200,29 +201,13 @@ class PauseDeviceTest {
   @Test
   void anEndEndsAGrantThatTheDeviceNeverSawAndSurvivesASnapshot() {
     Mandate grant = MAKE.grant(5);
-    SignedRequest use = MAKE.use(grant, "a").sign();
-    TestAttempt under = new TestAttempt(use, attempt(use).plan(), OptionalInt.of(0));
+    List<String> kept = List.of("ab".repeat(32));
     end(
-        pauses.resume("ada", pause, List.of(grant.parent().id().hex()), List.of()),
-        pauses.resume("bo", pause));
+        pauses.resume("ada", pause, List.of(grant.parent().id().hex()), kept),
+        pauses.resume("bo", pause, List.of(), kept));
     device.restart();
 
-    Prepare prepare =
-        new Prepare(
-            use.id(),
-            use.jws().text(),
-            TestMandates.content("a"),
-            under.plan(),
-            under.hash(),
-            Bench.approvals(grant.parent(), 1));
-    assertThat(
-            device
-                .ask(
-                    new DeviceProtocol.PrepareUse(prepare, TestMandates.slot(grant, 0)),
-                    Refused.class)
-                .refusal()
-                .check())
-        .isEqualTo("request:vetoed");
+    assertEnded(prepareUse(grant));
 
     hold(pauses.ofKey("ada"));
     device.timeGoesBy(Duration.ofDays(500));
@@ -233,6 +218,38 @@ class PauseDeviceTest {
     assertThat(restored.pauses().known())
         .hasSize(2)
         .isEqualTo(device.state().ledger().pauses().known());
+  }
+
+  @Test
+  void anEndEndsAnOlderGrantThatTheCoordinatorHidFromTheResumers() {
+    TestMandates earlier = new TestMandates(Bench.TEST_RING, Bench.NOW.minusSeconds(600));
+    Mandate hidden = earlier.grant(5);
+    Mandate kept = earlier.grant(6);
+    Mandate keptByOne = earlier.grant(7);
+    String keptId = kept.parent().id().hex();
+    device.ask(prepareUse(hidden), Voted.class);
+    hold(pause);
+    end(
+        pauses.resume("ada", pause, List.of(), List.of(keptId)),
+        pauses.resume("bo", pause, List.of(), List.of(keptId, keptByOne.parent().id().hex())));
+
+    assertEnded(under(hidden).signPartially());
+    device.restart();
+    assertEnded(prepareUse(hidden));
+    assertEnded(prepareUse(keptByOne));
+    device.ask(prepareUse(kept), Voted.class);
+    device.ask(prepareUse(MAKE.grant(8)), Voted.class);
+  }
+
+  @Test
+  void cardsWithClocksAYearAheadEndNoLaterGrant() {
+    TestPauses ahead = new TestPauses(people, ring, Bench.NOW.plus(Duration.ofDays(365)));
+    SignedPause future = ahead.ofKey("cy");
+    List<String> resumes = List.of(ahead.resume("ada", future), ahead.resume("bo", future));
+
+    assertThat(send(new PauseMessage.End(future.text(), resumes))).isEqualTo("ended");
+    device.restart();
+    device.ask(prepareUse(MAKE.grant(5)), Voted.class);
   }
 
   @Test
@@ -270,6 +287,31 @@ class PauseDeviceTest {
     assertPaused(attempt.signPartially());
     device.localPause = Optional.empty();
     device.ask(attempt.signPartially(), PartiallySigned.class);
+  }
+
+  private void assertEnded(DeviceProtocol message) {
+    assertThat(device.ask(message, Refused.class).refusal().check()).isEqualTo("request:vetoed");
+  }
+
+  private static TestAttempt under(Mandate grant) {
+    SignedRequest use = MAKE.use(grant, "a").sign();
+    return new TestAttempt(use, attempt(use).plan(), OptionalInt.of(0));
+  }
+
+  private DeviceProtocol prepareUse(Mandate grant) {
+    TestAttempt under = under(grant);
+    return new DeviceProtocol.PrepareUse(
+        new Prepare(
+            under.request().id(),
+            under.request().jws().text(),
+            TestMandates.content("a"),
+            under.plan(),
+            under.hash(),
+            Stream.of("ada", "bo")
+                .map(
+                    name -> people.approve(ring, name, "device-1", grant.parent(), "").jws().text())
+                .toList()),
+        TestMandates.slot(grant, 0));
   }
 
   private static Octets packets(String keys, int type, String fields) {

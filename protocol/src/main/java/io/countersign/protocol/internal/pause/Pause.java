@@ -14,8 +14,8 @@ import io.countersign.protocol.evidence.internal.form.Versions;
 import java.time.Instant;
 
 /**
- * One person's order to stop signing. It never expires, and no rule reads its time, so a wrong
- * clock neither prevents nor ends it.
+ * One person's order to stop signing. It never expires, and a wrong clock neither prevents nor ends
+ * it.
  *
  * @param v version, 1
  * @param ring hash of the ring's record 0, 64 hex digits

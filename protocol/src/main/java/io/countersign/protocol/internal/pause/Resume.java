@@ -20,7 +20,7 @@ import java.util.List;
  * @param pauses the ids of the pauses
  * @param end the requests, batches and grants that devices refuse afterwards, if any resumer lists
  *     them
- * @param keep the open requests that the coordinator does not end, if every resumer lists them
+ * @param keep the open requests that go on, if every resumer lists them
  * @param issued epoch seconds
  */
 public record Resume(

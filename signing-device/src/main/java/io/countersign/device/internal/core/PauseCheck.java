@@ -7,6 +7,7 @@ import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.ledger.VoteEvidence;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.pause.Pause;
@@ -26,11 +27,8 @@ record PauseCheck(Ring ring, ShareInventory holdings) {
       AttemptLedger ledger, PrepareChecks.Checked checked, @Nullable Octets content) {
     SigningRequest request = checked.request().request();
     Repair repair = Repair.of(ring, request, content);
-    require(
-        ledger,
-        request,
-        checked.mandate().map(Mandate::parent).orElse(checked.request()).id(),
-        repair);
+    SignedRequest approved = checked.mandate().map(Mandate::parent).orElse(checked.request());
+    require(ledger, request, approved.id(), approved.request(), repair);
     return repair == Repair.of(ring, request, null)
         ? ledger
         : ledger.with(ledger.pauses().withRevocation(checked.request().id()));
@@ -42,16 +40,22 @@ record PauseCheck(Ring ring, ShareInventory holdings) {
         ledger.pauses().revocations().contains(id)
             ? Repair.REVOCATION
             : Repair.of(ring, request, null);
+    Optional<VoteEvidence.Parent> parent = attempt.basis().evidence().mandate();
     require(
         ledger,
         request,
-        attempt.basis().evidence().mandate().map(VoteEvidence.Parent::id).orElse(id),
+        parent.map(VoteEvidence.Parent::id).orElse(id),
+        parent.map(VoteEvidence.Parent::request).orElse(request),
         repair);
   }
 
   private void require(
-      AttemptLedger ledger, SigningRequest request, Octets approved, Repair repair) {
-    ledger.pauses().requireNone(request, approved, repair);
+      AttemptLedger ledger,
+      SigningRequest request,
+      Octets id,
+      SigningRequest approved,
+      Repair repair) {
+    ledger.pauses().requireNone(request, id, approved, repair);
     Optional<String> local = repair == Repair.NONE ? holdings.localPause() : Optional.empty();
     if (local.isPresent()) {
       throw new RefusalException(Refusal.Code.NOT_READY, Pause.CHECK, local.get());

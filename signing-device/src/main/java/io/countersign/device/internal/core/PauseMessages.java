@@ -5,15 +5,18 @@ import io.countersign.device.internal.ledger.Pauses;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.pause.PauseMessage;
 import io.countersign.protocol.internal.pause.PauseReceipt;
+import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.pause.Resumers;
 import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Refusal;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +74,7 @@ record PauseMessages(Ring ring, Ring.Party self, UnaryOperator<Octets> identity)
       }
     }
     pause.requireRoom(inForce);
-    return step.act(new DeviceEvent.PauseNoted(pause, Optional.empty()));
+    return step.act(new DeviceEvent.PauseNoted(pause, Optional.empty(), 0));
   }
 
   private Step end(Step step, SignedPause pause, List<String> resumes, Instant now) {
@@ -81,11 +84,19 @@ record PauseMessages(Ring ring, Ring.Party self, UnaryOperator<Octets> identity)
       throw new EvidenceException(
           "pause:quorum", counting.keySet() + " are no quorum of key " + resumers.key());
     }
+    long cutoff = cutoff(pause, counting.values(), now);
     Step ended = step;
     for (String text : counting.values()) {
-      ended = ended.act(new DeviceEvent.PauseNoted(pause, Optional.of(text)));
+      ended = ended.act(new DeviceEvent.PauseNoted(pause, Optional.of(text), cutoff));
     }
     return ended;
+  }
+
+  /** Returns the time of a pause, bounded by other clocks, so that no card ends future grants. */
+  private static long cutoff(SignedPause pause, Collection<String> resumes, Instant now) {
+    long resumed = resumes.stream().mapToLong(text -> Resume.read(text).issued()).max().orElse(0);
+    long paused = Math.min(pause.pause().issued(), Math.min(resumed, now.getEpochSecond()));
+    return Math.max(0, paused - SignedRequest.CLOCK_SKEW_SECONDS);
   }
 
   private Step confirm(Step step, String to, SignedPause pause) {

@@ -8,13 +8,11 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
-import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Refusal.Code;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -210,11 +208,7 @@ public final class AttemptLedger {
       return with(Vetoes.of(revoked.revocation()));
     }
     if (act instanceof DeviceEvent.PauseNoted noted) {
-      return with(
-          pauses.with(
-              noted.pause(),
-              noted.resume().isPresent(),
-              noted.resume().map(Resume::read).map(Resume::end).orElse(List.of())));
+      return with(pauses.with(Pauses.Known.of(noted)));
     }
     if (act instanceof DeviceEvent.CrlNoted noted) {
       return new AttemptLedger(

@@ -191,8 +191,9 @@ public sealed interface DeviceEvent {
    * The acceptance of a pause or of its end. It concerns no request.
    *
    * @param resume for an end, one of the quorum's signed statements; each has an event of its own
+   * @param cutoff as in {@link Pauses.Known}
    */
-  record PauseNoted(SignedPause pause, Optional<String> resume) implements Act {
+  record PauseNoted(SignedPause pause, Optional<String> resume, long cutoff) implements Act {
     /** Returns the name of the person who paused or resumed. */
     public String person() {
       return resume.map(text -> Resume.read(text).person()).orElse(pause.pause().person());

@@ -2,8 +2,10 @@ package io.countersign.device.internal.ledger;
 
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.pause.Repair;
+import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Refusal;
@@ -33,8 +35,38 @@ public record Pauses(Map<String, Known> known, List<Octets> revocations) {
    * One pause.
    *
    * @param requests the ids of the requests, batches and grants that its resumers ended
+   * @param cutoff epoch seconds; 0 until the end. Older batches and grants end without being
+   *     listed, because the coordinator could hide them from the resumers.
+   * @param kept the ids that all resumers exempted from the cutoff
    */
-  public record Known(SignedPause signed, boolean ended, Set<String> requests) {}
+  public record Known(
+      SignedPause signed, boolean ended, Set<String> requests, long cutoff, Set<String> kept) {
+    static Known of(DeviceEvent.PauseNoted noted) {
+      Optional<Resume> resume = noted.resume().map(Resume::read);
+      return new Known(
+          noted.pause(),
+          resume.isPresent(),
+          Set.copyOf(resume.map(Resume::end).orElse(List.of())),
+          noted.cutoff(),
+          Set.copyOf(resume.map(Resume::keep).orElse(List.of())));
+    }
+
+    private Known and(Known other) {
+      if (!ended || !other.ended) {
+        return ended ? this : other;
+      }
+      Set<String> byAny = new HashSet<>(requests);
+      byAny.addAll(other.requests);
+      Set<String> byAll = new HashSet<>(kept);
+      byAll.retainAll(other.kept);
+      return new Known(signed, true, Set.copyOf(byAny), cutoff, Set.copyOf(byAll));
+    }
+
+    private boolean ends(String id, SigningRequest approved) {
+      return requests.contains(id)
+          || (Mandate.isMandate(approved) && approved.notBefore() < cutoff && !kept.contains(id));
+    }
+  }
 
   public Optional<Known> find(String id) {
     return Optional.ofNullable(known.get(id));
@@ -48,12 +80,9 @@ public record Pauses(Map<String, Known> known, List<Octets> revocations) {
    * Adds a pause or its end. An end is never undone, because a replay may repeat entries that its
    * snapshot covers.
    */
-  public Pauses with(SignedPause pause, boolean ended, List<String> requests) {
-    Known before = find(pause.id()).orElse(new Known(pause, false, Set.of()));
-    Set<String> all = new HashSet<>(before.requests());
-    all.addAll(requests);
+  public Pauses with(Known pause) {
     Map<String, Known> next = new LinkedHashMap<>(known);
-    next.put(pause.id(), new Known(pause, ended || before.ended(), Set.copyOf(all)));
+    next.merge(pause.signed().id(), pause, Known::and);
     return new Pauses(Collections.unmodifiableMap(next), revocations);
   }
 
@@ -69,10 +98,12 @@ public record Pauses(Map<String, Known> known, List<Octets> revocations) {
   /**
    * Requires that no pause stops a request, and that no resumer ended it.
    *
-   * @param approved the id of its batch or grant, or else its own
+   * @param id the id of {@code approved}
+   * @param approved its batch or grant, or else the request itself
    * @throws RefusalException {@code request:paused}, {@code request:vetoed}
    */
-  public void requireNone(SigningRequest request, Octets approved, Repair repair) {
+  public void requireNone(
+      SigningRequest request, Octets id, SigningRequest approved, Repair repair) {
     for (Known one : known.values()) {
       Pause pause = one.signed().pause();
       if (!pause.stops(request, repair)) {
@@ -81,7 +112,7 @@ public record Pauses(Map<String, Known> known, List<Octets> revocations) {
       if (!one.ended()) {
         throw new RefusalException(Refusal.Code.NOT_READY, Pause.CHECK, pause.refusal());
       }
-      if (one.requests().contains(approved.hex())) {
+      if (one.ends(id.hex(), approved)) {
         throw new RefusalException(
             Refusal.Code.EXPIRED,
             "request:vetoed",

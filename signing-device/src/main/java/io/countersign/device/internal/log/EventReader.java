@@ -87,13 +87,15 @@ public final class EventReader {
   private static Act act(LogRecord record) {
     if (record.kind().equals(EventWriter.PAUSE)) {
       return new DeviceEvent.PauseNoted(
-          SignedPause.read(record.text(EventWriter.PAUSE)), Optional.empty());
+          SignedPause.read(record.text(EventWriter.PAUSE)), Optional.empty(), 0);
     }
     if (record.kind().equals(EventWriter.RESUME)) {
       String text = record.text(EventWriter.RESUME);
       Resume unused = Resume.read(text);
       return new DeviceEvent.PauseNoted(
-          SignedPause.read(record.text(EventWriter.PAUSE)), Optional.of(text));
+          SignedPause.read(record.text(EventWriter.PAUSE)),
+          Optional.of(text),
+          record.number(EventWriter.CUTOFF));
     }
     if (record.kind().equals(EventWriter.REVOCATION)) {
       String text = record.text(EventWriter.REVOCATION);

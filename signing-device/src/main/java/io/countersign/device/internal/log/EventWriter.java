@@ -36,7 +36,7 @@ import java.util.Map;
  *   veto        agent signed dissent
  *   revocation  agent certificate revocation
  *   pause       agent pause
- *   resume      agent pause resume
+ *   resume      agent pause resume cutoff
  *   node-crl    key number digest revoked[] expired[]
  * </pre>
  *
@@ -54,6 +54,7 @@ public final class EventWriter {
   public static final String PROOF = "proof";
   static final String VETO = "veto";
   static final String PAUSE = "pause";
+  static final String CUTOFF = "cutoff";
   static final String RESUME = "resume";
   static final String REVOCATION = "revocation";
 
@@ -150,7 +151,7 @@ public final class EventWriter {
   private static LogEntry pause(DeviceEvent.PauseNoted noted) {
     Map<String, Object> body =
         new HashMap<>(Map.of("agent", noted.person(), PAUSE, noted.pause().text()));
-    noted.resume().ifPresent(text -> body.put(RESUME, text));
+    noted.resume().ifPresent(text -> body.putAll(Map.of(RESUME, text, CUTOFF, noted.cutoff())));
     return LogEntry.of(noted.resume().isPresent() ? RESUME : PAUSE, body);
   }
 

@@ -43,7 +43,7 @@ import java.util.stream.Stream;
  *   device-memory   record digest until given requests[]    the commitment to a configuration record
  *   device-memory   vetoes[]                                a batch, each REQUEST:NOT_AFTER:PERSON
  *   device-memory   slots mandateEnd page documents         some bound slots of a grant
- *   device-memory   pause ended requests[]                  a pause, and some requests that its end ended
+ *   device-memory   pause ended requests[] cutoff kept[]    a pause, and some requests that its end ended
  *   node-crl        as {@link EventWriter} writes it        some revocations of a CA's key
  * </pre>
  *
@@ -150,6 +150,10 @@ public final class LedgerSnapshot implements LogMemory {
             pause.signed().text(),
             "ended",
             pause.ended(),
+            EventWriter.CUTOFF,
+            pause.cutoff(),
+            "kept",
+            pause.kept().stream().sorted().toList(),
             "requests",
             requests));
   }
@@ -250,8 +254,14 @@ public final class LedgerSnapshot implements LogMemory {
     }
     if (record.has(EventWriter.PAUSE)) {
       SignedPause pause = SignedPause.read(record.text(EventWriter.PAUSE));
-      return before.with(
-          before.pauses().with(pause, record.flag("ended"), record.texts("requests")));
+      var known =
+          new Pauses.Known(
+              pause,
+              record.flag("ended"),
+              Set.copyOf(record.texts("requests")),
+              record.number(EventWriter.CUTOFF),
+              Set.copyOf(record.texts("kept")));
+      return before.with(before.pauses().with(known));
     }
     if (record.has(VETOES)) {
       AttemptLedger ledger = before;
