@@ -102,6 +102,9 @@ final class HaltedCoordinator extends AbstractBehavior<Message> {
         .onMessage(
             InternalMessage.FromDelegations.class,
             m -> m.notice().logFailure().map(this::onLogLost).orElse(this))
+        .onMessage(
+            InternalMessage.FromPauses.class,
+            m -> m.notice().logFailure().map(this::onLogLost).orElse(this))
         .onMessageEquals(InternalMessage.Retry.DUE, this::onTry)
         .onMessageEquals(InternalMessage.Retry.SUCCEEDED, this::onOver)
         // Nobody waits for a reply to these, and acting on them would need the audit log.

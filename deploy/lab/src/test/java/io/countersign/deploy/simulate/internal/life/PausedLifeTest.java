@@ -37,7 +37,7 @@ class PausedLifeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {7, 16})
+  @ValueSource(longs = {7, 70}) // In 70, people resume while the coordinator is halted.
   @Tag("slow")
   void drawnLivesPause(long seed) {
     assertStopsAndResumes(Life.run(seed, lines::add));
