@@ -12,6 +12,7 @@ import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.FindingMetric;
 import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Ring;
@@ -125,11 +126,31 @@ class MetricsTest {
                 new CopyState(
                     "id", "amber", "backup", 2, List.of(), CopyState.STALE, "", List.of()))));
     more.addAll(Metrics.ofPromises(List.of()));
+    more.add(FindingMetric.ofPauses(List.of(pause())));
     more.addAll(ExpiryMetrics.ofTokens(List.of(new TokenView("graphs", "desk", "", "read", 1, 5))));
     more.addAll(
         ExpiryMetrics.ofDelegations(
             List.of(delegation(DelegationView.ACTIVE), delegation(DelegationView.REVOKED))));
     return text(status, more);
+  }
+
+  private static PauseView pause() {
+    List<String> none = List.of();
+    return new PauseView(
+        "id",
+        "",
+        "ada",
+        "key",
+        "main",
+        "theft",
+        1,
+        PauseView.STOPPED,
+        none,
+        none,
+        "swa",
+        none,
+        none,
+        List.of());
   }
 
   private static DelegationView delegation(String state) {
