@@ -84,6 +84,22 @@ final class KeyFindings {
           Finding.of(
               FindingCause.RESHARING, subject, State.ADVICE, "is under way, " + order.text()));
     }
+    List<Step> restores =
+        BoundDevices.in(order.waitingFor()).stream()
+            .map(
+                device ->
+                    Cures.at(ring, device, Step.run("backup", "restore", "FILE", "--replace"))
+                        .onlyIf("no other device can return, and no node has a later record"))
+            .toList();
+    if (!restores.isEmpty()) {
+      return Optional.of(
+          new Finding(
+              FindingCause.RESHARING_BLOCKED,
+              subject,
+              State.NEEDS_STEP,
+              "stands still, " + order.text(),
+              restores));
+    }
     List<CustodyView.Wait> waits = order.waitingFor();
     if (waits.stream().anyMatch(wait -> broken.contains(wait.device()))) {
       return Optional.empty();

@@ -197,6 +197,10 @@ public final class CustodyDriver {
     if (!recovered) {
       return Optional.of(OrderViews.Stage.waiting(false, "the coordinator reads its journal"));
     }
+    Optional<OrderViews.Stage> deadlock = CommitDeadlock.find(turn, promises.bound());
+    if (deadlock.isPresent()) {
+      return deadlock;
+    }
     if (record.isBusy()) {
       return Optional.of(record.stage(turn));
     }

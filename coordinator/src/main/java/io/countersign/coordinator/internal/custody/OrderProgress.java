@@ -1,5 +1,7 @@
 package io.countersign.coordinator.internal.custody;
 
+import io.countersign.coordinator.internal.assessment.BoundDevices;
+import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts.Commit;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts;
@@ -190,6 +192,9 @@ final class OrderProgress {
   }
 
   private OrderViews.Stage stage(Turn turn, Optional<OrderViews.Stage> hold) {
+    if (hold.isPresent() && !BoundDevices.in(hold.get().waits()).isEmpty()) {
+      return hold.get();
+    }
     if (invitation != null) {
       return new OrderViews.Stage(
           CustodyView.PREPARING, invitation.waits(turn), invitation.isBlocked(turn), "");

@@ -10,6 +10,7 @@ import io.countersign.protocol.internal.record.ProposedRecord;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ final class Promises {
   private final Map<String, Octets> documents = new TreeMap<>();
   private final Set<String> answered = new HashSet<>();
   private Questions questions = new Questions(Questions.WORK);
+  private Map<String, Instant> restored = Map.of();
   private long sequence;
   private int turns;
 
@@ -43,7 +45,19 @@ final class Promises {
     questions = new Questions(Questions.WORK);
   }
 
+  /** Returns the devices that have named a record. */
+  Set<String> bound() {
+    return Set.copyOf(documents.keySet());
+  }
+
+  /** Asks everybody again after a restore, which may begin or end a {@link CommitDeadlock}. */
   void ask(Turn turn) {
+    Map<String, Instant> now = turn.restored();
+    if (!now.equals(restored)) {
+      restored = now;
+      documents.keySet().removeAll(now.keySet());
+      askAgain();
+    }
     for (String device : signers(turn.ring())) {
       if (!answered.contains(device) && turn.isCurrent(device)) {
         questions.ask(turn, device, "", () -> new ReshareMessage.AskPromise(sequence));

@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.custody;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.node.DeviceCondition;
 import io.countersign.protocol.log.LogEntry;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** The context of one step of the driver, and the effects that it has produced so far. */
 final class Turn {
@@ -69,6 +71,24 @@ final class Turn {
   CustodyView.Wait locked(String device, String key) {
     return new CustodyView.Wait(
         device, "locked", context.health().locks().hint(ring(), device, key));
+  }
+
+  /** Returns the running devices whose restore no record lists, with the time of their return. */
+  Map<String, Instant> restored() {
+    String label = DeviceCondition.RESTORE_UNCONFIRMED.label();
+    Map<String, Instant> restored = new TreeMap<>();
+    context
+        .health()
+        .devices()
+        .forEach(
+            (name, device) -> {
+              if (device.reachable()
+                  && device.state().alarms().stream()
+                      .anyMatch(alarm -> alarm.event().equals(label))) {
+                restored.put(name, device.upSince());
+              }
+            });
+    return restored;
   }
 
   boolean returnedAfter(String device, Instant moment) {

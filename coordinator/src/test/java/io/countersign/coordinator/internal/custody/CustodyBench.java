@@ -17,6 +17,7 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.node.DeviceCondition;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.testing.TestPeople;
@@ -46,6 +47,7 @@ final class CustodyBench {
   final TestResharing shares;
   final Parties<FakeHolder> holders = new Parties<>();
   final Set<String> down = new HashSet<>();
+  final Set<String> restored = new HashSet<>();
   final List<LogEntry> log = new ArrayList<>();
   final List<CustodyEffect.Submit> submitted = new ArrayList<>();
   final List<CustodyEffect.Unreadable> unreadable = new ArrayList<>();
@@ -206,7 +208,9 @@ final class CustodyBench {
         1,
         -1,
         List.of(),
-        List.of());
+        restored.contains(device)
+            ? List.of(DeviceCondition.RESTORE_UNCONFIRMED.alarm())
+            : List.of());
   }
 
   RecordProgress progress() {

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.custody;
 
+import io.countersign.coordinator.internal.assessment.BoundDevices;
 import static io.countersign.protocol.evidence.RingRecord.SWA;
 import static io.countersign.protocol.testing.TestRing.MAIN;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -64,6 +65,34 @@ class CustodyDriverTest {
 
     bench.tick(Duration.ofDays(2));
     assertThat(bench.submitted).hasSize(2);
+  }
+
+  @Test
+  void aRestoreThatBlocksAllRecordsIsNamedWithTheWayOut() {
+    refresh();
+    bench.accept();
+    bench.holders.get("device-1").promised = bench.lastSubmitted().content();
+    bench.restored.add("device-2");
+    bench.down.addAll(List.of("device-3", "device-4"));
+    bench.tick(Duration.ZERO);
+    assertThat(bench.order().blocked()).isTrue();
+    assertThat(BoundDevices.in(bench.order().waitingFor())).containsExactly("device-1");
+    assertThat(bench.order().text())
+        .contains("restore of device-2", "Start or restore device-3, device-4", "stop device-1,");
+
+    for (String returned : List.of("device-3", "device-4")) {
+      bench.down.remove(returned);
+      assertThat(BoundDevices.in(bench.order().waitingFor())).isEmpty();
+      bench.down.add(returned);
+    }
+
+    bench.restart();
+    assertThat(BoundDevices.in(bench.order().waitingFor())).containsExactly("device-1");
+
+    bench.restored.add("device-1");
+    bench.holders.get("device-1").promised = Octets.EMPTY;
+    bench.tick(Duration.ZERO);
+    assertThat(BoundDevices.in(bench.order().waitingFor())).isEmpty();
   }
 
   private RequestState propose() {

@@ -1,5 +1,8 @@
 package io.countersign.admin.internal.backup;
 
+import io.countersign.coordinator.internal.assessment.BoundDevices;
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.ChangeSettings;
@@ -8,8 +11,10 @@ import io.countersign.admin.internal.device.Follower;
 import io.countersign.admin.internal.session.Proposer;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
+import io.countersign.coordinator.CustodyView;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
@@ -56,6 +61,9 @@ public final class RestoreRecord {
               .filter(ticket -> !ticket.isListed(updater.ring()))
               .sorted(Comparator.comparing(Ticket::text))
               .toList();
+      if (!open.isEmpty()) {
+        requireSignable(updater.session().api().custody());
+      }
       List<String> refreshed = keysToRefresh(updater.session(), open, up, refresh);
       updater.report("restored", tickets.stream().map(Ticket::text).toList());
       updater.report("refreshing", refreshed);
@@ -73,6 +81,18 @@ public final class RestoreRecord {
         listener.progress(next(tickets));
       }
       return result;
+    }
+  }
+
+  /** Fails with the way out, before people approve a record that too few devices would sign. */
+  private static void requireSignable(CustodyView custody) {
+    for (CustodyView.Order order : custody.orders()) {
+      if (!BoundDevices.in(order.waitingFor()).isEmpty()) {
+        throw new AdminException(
+            Reason.CANNOT_SUCCEED,
+            SafeText.line(
+                "the resharing of key %s stands still, %s".formatted(order.key(), order.text())));
+      }
     }
   }
 
