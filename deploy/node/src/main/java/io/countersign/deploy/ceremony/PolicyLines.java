@@ -76,7 +76,7 @@ final class PolicyLines {
 
   static String settings(AccessPolicy.Key key) {
     return (key.veto() ? "one refusal is a veto" : "no veto")
-        + (key.selfApproval() ? "; PEOPLE COUNT FOR THEIR OWN REQUESTS" : "")
+        + (key.selfApproval() ? "; people count for their own requests" : "")
         + (key.chained() ? "; approvals are chained" : "")
         + (key.ownerConsent() ? "; its owners must consent to wider access" : "");
   }

@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -115,7 +114,7 @@ public final class RoomScript {
                   quorums(key),
                   key.hasDealer() ? "; dealt by " + plan.leadOf(key) : "; no dealer",
                   key.digestOnly() && key.purposes().contains(Purposes.DOCUMENT)
-                      ? "; SIGNS ANY BYTES, ALSO BY DIGEST"
+                      ? "; signs any bytes, also by digest"
                       : "",
                   key.existed() ? existed(key) : ""));
       lines.add("    " + PlanSigners.of(plan, key).text());
@@ -197,8 +196,8 @@ public final class RoomScript {
             .collect(Collectors.joining("; "));
     lines.add(
         approved.isEmpty()
-            ? "  NOBODY CERTIFIES THE %s: secure the machines on which their keys are generated"
-                .formatted(things.toUpperCase(Locale.ROOT))
+            ? "  nobody certifies the %s: secure the machines on which their keys are generated"
+                .formatted(things)
             : "  %s must be made by: %s".formatted(things, approved));
   }
 

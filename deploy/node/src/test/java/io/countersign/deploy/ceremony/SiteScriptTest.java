@@ -23,7 +23,7 @@ class SiteScriptTest {
         .startsWith(
             "IF fra IS LOST",
             "  keys swa, main: can still sign, with no device to spare",
-            "  coordinator: NOTHING IS SIGNED until it is restored from its backup, or replaced",
+            "  coordinator: nothing is signed until it is restored from its backup, or replaced",
             "  heartbeats: sources left 2, needed 2; the other devices stay armed",
             "IF ams OR par IS LOST",
             "  keys swa, main: can still sign, with no device to spare",
@@ -33,6 +33,14 @@ class SiteScriptTest {
     assertThat(new SiteRisks(example).lines())
         .contains("IF fra OR ams OR par IS LOST")
         .anyMatch(line -> line.contains("2 of 3 remain"));
+  }
+
+  @Test
+  void theDefaultsRaiseNoWarningInCapitals(@TempDir Path folder) throws IOException {
+    assertThat(RoomScript.review(RingOfPeople.plan(folder, SitesRingFileTest.TEXT)))
+        .filteredOn(line -> line.startsWith("  ") && !line.contains("EACH PERSON"))
+        .isNotEmpty()
+        .noneMatch(line -> line.matches(".*[A-Z]{2} [A-Z]{2}.*"));
   }
 
   @Test

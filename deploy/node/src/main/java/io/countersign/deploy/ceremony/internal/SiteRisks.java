@@ -39,7 +39,7 @@ public record SiteRisks(Plan plan) {
     int coordinators = plan.seats(Role.COORDINATOR).size();
     int left = coordinators - count(site, Role.COORDINATOR);
     if (left == 0) {
-      lines.add("coordinator: NOTHING IS SIGNED until it is restored from its backup, or replaced");
+      lines.add("coordinator: nothing is signed until it is restored from its backup, or replaced");
     } else if (left < coordinators) {
       lines.add(
           "coordinator: %d of %d remain, and one of them serves if their database survives"
