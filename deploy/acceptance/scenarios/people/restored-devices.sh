@@ -4,6 +4,17 @@ approved backup amber basalt --custodians ada,dee,fay --need 2 -o usb
 for device in amber basalt; do says 0 "$device is in" on $device backup seal $device -o usb; done
 must cs node welcome --output ring.welcome
 pin=$(fingerprint cobalt)
+
+# Dee first proves a backup on her empty machine. Ada answers from hers: for the file, then for its locks.
+with_cards dee
+proof=(at dee backup verify usb/amber-*.backup --ask "${cards[@]}" --fingerprint "$pin")
+release_piece() { must at ada backup release proof.request --words "$(sed -n 's/.*read them its words: //p' said)"; }
+says 4 'amber needs 1 of ada, fay' "${proof[@]}"
+release_piece
+says 4 'its lock of key swa needs 1 of' "${proof[@]}" --piece ada.piece
+release_piece
+says 0 'key swa: its lock opens, and the share matches' "${proof[@]}" --piece ada.piece
+
 destroy amber basalt
 soon '[12]' 'device basalt: does not answer.*main.* cannot sign' cs doctor
 has said 'backup restore FILE.*custodians of the backup of basalt'

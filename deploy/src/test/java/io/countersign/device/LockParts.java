@@ -2,6 +2,7 @@ package io.countersign.device;
 
 import io.countersign.deploy.fuzz.Part;
 import io.countersign.protocol.engine.P256Keys;
+import io.countersign.protocol.internal.unlock.LockFile;
 import io.countersign.protocol.internal.unlock.UnlockGroup;
 import java.security.SecureRandom;
 import java.util.Map;

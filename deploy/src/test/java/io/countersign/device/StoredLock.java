@@ -1,6 +1,7 @@
 package io.countersign.device;
 
 import io.countersign.protocol.engine.AgreementKey;
+import io.countersign.protocol.internal.unlock.LockFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,6 +5,7 @@ import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.internal.unlock.LockFile;
 import io.countersign.protocol.internal.unlock.SealedBox;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockOffer;

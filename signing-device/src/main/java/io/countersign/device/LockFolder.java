@@ -5,6 +5,7 @@ import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.unlock.LockFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.unlock.Keepers;
+import io.countersign.protocol.internal.unlock.LockFile;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.internal.unlock.UnlockGroup;

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.internal.unlock.Keepers;
+import io.countersign.protocol.internal.unlock.LockFile;
 import io.countersign.protocol.internal.unlock.UnlockGroup;
 import io.countersign.protocol.internal.unlock.UnlockOffer;
 import io.countersign.protocol.thresholdrsa.KeyId;

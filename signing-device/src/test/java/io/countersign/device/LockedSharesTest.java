@@ -24,6 +24,7 @@ import io.countersign.protocol.evidence.internal.delegation.Revocation;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.delegation.Via;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.unlock.LockFile;
 import io.countersign.protocol.internal.unlock.OffersAtCard;
 import io.countersign.protocol.internal.unlock.UnlockAnswer;
 import io.countersign.protocol.internal.unlock.UnlockOffer;

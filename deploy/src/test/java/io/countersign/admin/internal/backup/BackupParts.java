@@ -54,54 +54,61 @@ public final class BackupParts {
     Chunks chunks = new Chunks(key, good.header().context("content"));
     return Map.of(
         "backup",
-            Part.file(
-                    Form.OCTETS,
-                    file -> BackupFile.read(file).verify(Scene.RING),
-                    bytes.toByteArray())
-                .refusing(AdminException.class),
+        Part.file(
+                Form.OCTETS, file -> BackupFile.read(file).verify(Scene.RING), bytes.toByteArray())
+            .refusing(AdminException.class),
         "backup-header",
-            Part.stored(
-                    BackupHeader.class,
-                    header -> {
-                      header.describe();
-                      KeyPieces pieces = new KeyPieces(header);
-                      KeyPieces.open(header, Box.agreement(card)).ifPresent(pieces::add);
-                      pieces.key();
-                    },
-                    good.header())
-                .refusing(EvidenceException.class, AdminException.class),
+        Part.stored(
+                BackupHeader.class,
+                header -> {
+                  header.describe();
+                  KeyPieces pieces = new KeyPieces(header);
+                  KeyPieces.open(header, Box.agreement(card)).ifPresent(pieces::add);
+                  pieces.key();
+                },
+                good.header())
+            .refusing(EvidenceException.class, AdminException.class),
         "backup-content",
-            Part.of(
-                    Form.OCTETS,
-                    zip -> {
-                      ByteArrayOutputStream sealed = new ByteArrayOutputStream();
-                      try (OutputStream out = chunks.encrypting(new DataOutputStream(sealed))) {
-                        out.write(zip);
-                      }
-                      ScratchFile.remove(into);
-                      new BackupFile(
-                              ScratchFile.holding(sealed.toByteArray()),
-                              good.signedHeader(),
-                              good.header(),
-                              List.of(),
-                              0,
-                              good.digest(),
-                              good.signature())
-                          .open(key, in -> Archive.read(in, Archive.into(into)));
-                    },
-                    content)
-                .refusing(AdminException.class, IOException.class),
+        Part.of(
+                Form.OCTETS,
+                zip -> {
+                  ByteArrayOutputStream sealed = new ByteArrayOutputStream();
+                  try (OutputStream out = chunks.encrypting(new DataOutputStream(sealed))) {
+                    out.write(zip);
+                  }
+                  ScratchFile.remove(into);
+                  new BackupFile(
+                          ScratchFile.holding(sealed.toByteArray()),
+                          good.signedHeader(),
+                          good.header(),
+                          List.of(),
+                          0,
+                          good.digest(),
+                          good.signature())
+                      .open(key, in -> Archive.read(in, Archive.into(into)));
+                },
+                content)
+            .refusing(AdminException.class, IOException.class),
         "release-request",
-            Part.file(
-                    Form.JSON,
-                    file -> Release.Request.read(file).headers(),
-                    Json.write(
-                        new Release.Request(1, agreement, List.of(good.signedHeader().text()))))
-                .refusing(AdminException.class, EvidenceException.class),
+        Part.file(
+                Form.JSON,
+                file -> Release.readRequest(file).headers(),
+                Json.write(new Release.Request(1, agreement, List.of(good.signedHeader().text()))))
+            .refusing(AdminException.class, EvidenceException.class),
+        "proof-request",
+        Part.file(
+                Form.JSON,
+                file -> Release.readRequest(file).consequences(),
+                Json.write(
+                    new ProofRequest(
+                        1,
+                        new Release.Request(1, agreement, List.of(good.signedHeader().text())),
+                        List.of())))
+            .refusing(AdminException.class, EvidenceException.class),
         "restore-ticket",
-            Part.text(
-                    text -> Part.same(text.strip(), Ticket.parse(text).text()),
-                    Ticket.fresh(described).text())
-                .refusing(AdminException.class));
+        Part.text(
+                text -> Part.same(text.strip(), Ticket.parse(text).text()),
+                Ticket.fresh(described).text())
+            .refusing(AdminException.class));
   }
 }

@@ -12,7 +12,7 @@ public final class StoredRestore {
 
   /** Returns the parties whose backups the request is for. */
   public static List<String> parties(Path request) throws IOException {
-    return Release.Request.read(request).headers().stream().map(BackupHeader::party).toList();
+    return Release.readRequest(request).headers().stream().map(BackupHeader::party).toList();
   }
 
   /** Returns the backup's files by name, opened with the answers to that home's request. */

@@ -10,9 +10,11 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.thresholdrsa.Capsule;
 import io.countersign.protocol.thresholdrsa.CapsuleOpening;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.DealtShare;
+import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.Threshold;
@@ -51,6 +53,26 @@ public final class OffersAtCard {
       throw new EvidenceException(
           CHECK, "it is not the offer of %s for key %s of this ring".formatted(device, key));
     }
+    return checked(jws.text(), jws.payloadSha256(), payload);
+  }
+
+  /**
+   * Returns the offer for the lock in a backup. No device signs it, so the card's holder must
+   * authenticate the recipient. Its id is never that of a device's offer, so no device takes its
+   * answers.
+   *
+   * @param recipient SubjectPublicKeyInfo of the key that can read the answers
+   * @throws EvidenceException {@code unlock:offer}, {@code capsule:proof}
+   */
+  public static UnlockOffer ofBackup(
+      UnlockGroup group, long counter, Capsule capsule, Octets recipient) {
+    var payload = new UnlockOffer.Payload(UnlockOffer.VERSION, group, counter, capsule, recipient);
+    Octets id = new Enc().text("countersign/backup-proof").octets(Json.write(payload)).sha256();
+    return checked("", id, payload);
+  }
+
+  private static UnlockOffer checked(String text, Octets id, UnlockOffer.Payload payload) {
+    UnlockGroup group = payload.group();
     Keepers keepers = group.keepers();
     try {
       keepers.names().forEach(name -> Name.require("agent", name));
@@ -60,7 +82,7 @@ public final class OffersAtCard {
           || !keepers.threshold().equals(new Threshold(group.sharing().t(), group.sharing().n()))) {
         throw new EvidenceException(CHECK, "its cards do not match its sharing");
       }
-      return new UnlockOffer(jws, payload, Engines.best());
+      return new UnlockOffer(text, id, payload, Engines.best());
     } catch (CheckFailed failed) {
       throw new EvidenceException(failed.check(), failed.detail());
     } catch (IllegalArgumentException malformed) {
@@ -69,7 +91,8 @@ public final class OffersAtCard {
   }
 
   /**
-   * Computes a card's answer. Call it only for a request that the card approves at this device.
+   * Computes a card's answer. Call it only for a request that the card approves at this device, or
+   * for a proof whose words were compared.
    *
    * @param request id of that request; for a batch, the batch's
    * @throws EvidenceException {@code unlock:card} unless the offer {@link UnlockOffer#asks} this

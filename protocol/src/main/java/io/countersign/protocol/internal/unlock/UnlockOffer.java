@@ -33,7 +33,7 @@ public final class UnlockOffer {
   /** Maximum length of an offer, in characters. */
   public static final int MAX_CHARS = 1024 * 1024;
 
-  private static final int VERSION = 1;
+  static final int VERSION = 1;
 
   /**
    * @param recipient SubjectPublicKeyInfo of a key that exists only in the device's memory
@@ -41,7 +41,7 @@ public final class UnlockOffer {
   @ReadsUpTo(VERSION)
   record Payload(int v, UnlockGroup group, long counter, Capsule capsule, Octets recipient) {}
 
-  private final Jws jws;
+  private final String text;
   private final Octets id;
   final Payload payload;
   final PublicRecord record;
@@ -49,8 +49,12 @@ public final class UnlockOffer {
   final CapsuleOpening opening;
 
   UnlockOffer(Jws jws, Payload payload, SecretArithmetic engine) {
-    this.jws = jws;
-    this.id = jws.payloadSha256();
+    this(jws.text(), jws.payloadSha256(), payload, engine);
+  }
+
+  UnlockOffer(String text, Octets id, Payload payload, SecretArithmetic engine) {
+    this.text = text;
+    this.id = id;
     this.payload = payload;
     this.engine = engine;
     this.record = payload.group().sharing().toRecord();
@@ -73,9 +77,9 @@ public final class UnlockOffer {
         Jws.sign("ES256", TYPE, serial, Json.write(payload), identity::sign), payload, engine);
   }
 
-  /** Returns the compact JWS. */
+  /** Returns the compact JWS; empty for the lock in a backup. */
   public String text() {
-    return jws.text();
+    return text;
   }
 
   /** Returns the SHA-256 of the payload, which changes with every capsule and every start. */

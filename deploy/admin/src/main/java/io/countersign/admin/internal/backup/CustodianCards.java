@@ -31,17 +31,20 @@ public record CustodianCards(List<Supplier<ApproverCard>> cards) {
     return pieces;
   }
 
+  /** Returns a card's pieces of these backups, which may be none. */
+  static List<byte[]> piecesOf(ApproverCard card, List<BackupHeader> headers) {
+    return card.agreement().stream()
+        .flatMap(key -> headers.stream().flatMap(header -> KeyPieces.open(header, key).stream()))
+        .toList();
+  }
+
   /**
    * Returns a card's pieces of those backups of which it is a custodian.
    *
    * @throws AdminException if there is none
    */
   public static List<byte[]> open(ApproverCard card, List<BackupHeader> headers) {
-    List<byte[]> pieces =
-        card.agreement().stream()
-            .flatMap(
-                key -> headers.stream().flatMap(header -> KeyPieces.open(header, key).stream()))
-            .toList();
+    List<byte[]> pieces = piecesOf(card, headers);
     if (pieces.isEmpty()) {
       throw new AdminException(
           Reason.REFUSED,

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** The key of a backup, split among its custodians with {@link Shamir}'s scheme. */
 final class KeyPieces {
@@ -70,6 +71,19 @@ final class KeyPieces {
       opened.put(position + 1, piece);
     }
     return position >= 0;
+  }
+
+  /** Returns the number of pieces that the key still needs. */
+  int lacking() {
+    return Math.max(0, header.need() - opened.size());
+  }
+
+  /** Returns the custodians whose pieces were not added. */
+  List<String> absent() {
+    return IntStream.range(0, header.pieces().size())
+        .filter(at -> !opened.containsKey(at + 1))
+        .mapToObj(at -> header.custodians().get(at).name())
+        .toList();
   }
 
   /**

@@ -1,10 +1,12 @@
 package io.countersign.admin.internal.backup;
 
+import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.agent.ApproverCard;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.ceremony.HashWords;
+import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
@@ -23,7 +25,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -45,22 +47,35 @@ public final class Release {
    * @param recipient the replacement's P-256 key, as SubjectPublicKeyInfo in hex
    * @param backups the signed headers
    */
-  public record Request(int v, String recipient, List<String> backups) {
-    static Request read(Path file) throws IOException {
-      return Release.read(file, Request.class, "a request of 'countersign backup restore'");
-    }
-
+  public record Request(int v, String recipient, List<String> backups) implements CustodianRequest {
+    @Override
     public List<BackupHeader> headers() {
       return backups.stream()
           .map(text -> BackupHeader.of(Jws.parse(text, BackupHeader.TYPE, BackupHeader.MAX_CHARS)))
           .toList();
     }
 
+    @Override
     public String words() {
-      byte[] hash = Octets.of(Json.write(this)).sha256().toByteArray();
-      return String.join(" ", HashWords.of(Octets.of(Arrays.copyOf(hash, WORD_BYTES))));
+      return wordsOf(this);
     }
 
+    @Override
+    public String asker() {
+      return "the person who restores";
+    }
+
+    @Override
+    public List<String> consequences() {
+      return List.of();
+    }
+
+    @Override
+    public List<byte[]> open(ApproverCard card) {
+      return CustodianCards.open(card, headers());
+    }
+
+    @Override
     public Answer answer(List<byte[]> pieces) {
       return new Answer(
           VERSION, pieces.stream().map(piece -> Box.seal(recipient, CONTEXT, piece)).toList());
@@ -68,7 +83,7 @@ public final class Release {
   }
 
   /** A custodian's pieces, each in a {@link Box} for the replacement. */
-  record Answer(int v, List<String> pieces) {}
+  public record Answer(int v, List<String> pieces) {}
 
   /** The replacement's key pair, in hex. */
   record StoredKey(int v, String spki, String pkcs8) {
@@ -79,7 +94,27 @@ public final class Release {
   }
 
   Release(Path workspace) {
-    this.keyFile = workspace.resolve("release.key");
+    this(workspace, "release.key");
+  }
+
+  Release(Path workspace, String keyName) {
+    this.keyFile = workspace.resolve(keyName);
+  }
+
+  static String wordsOf(CustodianRequest request) {
+    byte[] hash = Octets.of(Json.write(request)).sha256().toByteArray();
+    return String.join(" ", HashWords.of(Octets.of(Arrays.copyOf(hash, WORD_BYTES))));
+  }
+
+  /** Reads the request of a restore or of a proof. */
+  static CustodianRequest readRequest(Path file) throws IOException {
+    return read(
+        file,
+        "a request of 'countersign backup restore' or 'backup verify'",
+        json ->
+            startsWith("proof").test(Octets.of(json))
+                ? Json.read("release", json, ProofRequest.class)
+                : Json.read("release", json, Request.class));
   }
 
   /** Returns the request for these backups. Its key stays the same until {@link #end}. */
@@ -110,22 +145,37 @@ public final class Release {
 
   /** Decrypts a custodian's answer, and adds its pieces to their backups. */
   void add(Path file, Collection<KeyPieces> backups) throws IOException {
-    ApproverCard.Agreement key = key();
     boolean used = false;
-    for (String box :
-        read(file, Answer.class, "an answer of 'countersign backup release'").pieces()) {
-      Optional<byte[]> piece = Box.open(key, CONTEXT, box);
+    for (byte[] piece : open(file)) {
       for (KeyPieces backup : backups) {
-        used |= piece.isPresent() && backup.add(piece.get());
+        used |= backup.add(piece);
       }
     }
     if (!used) {
-      throw new AdminException(
-          Reason.INTEGRITY,
-          file
-              + " is damaged, or answers another request: have its custodian release their piece again");
+      throw unusable(file);
     }
   }
+
+  /** Returns the contents of those boxes of an answer that are for this machine's key. */
+  List<byte[]> open(Path file) throws IOException {
+    ApproverCard.Agreement key = key();
+    return read(file, Answer.class, "an answer of 'countersign backup release'").pieces().stream()
+        .flatMap(box -> Box.open(key, CONTEXT, box).stream())
+        .toList();
+  }
+
+  static AdminException unusable(Path answer) {
+    return new AdminException(
+        Reason.INTEGRITY,
+        answer
+            + " is damaged, or answers another request: have its custodian release their piece again");
+  }
+
+  /** Returns the request's private key. The caller closes it. */
+AgreementKey recipient() throws IOException {
+String pem = PublicKeyFile.pem("PRIVATE KEY", HexFormat.of().parseHex(stored().pkcs8()));
+return AgreementKey.fromPem(pem.getBytes(StandardCharsets.US_ASCII));
+}
 
   private ApproverCard.Agreement key() throws IOException {
     StoredKey key = stored();
@@ -154,10 +204,15 @@ public final class Release {
   }
 
   private static <T> T read(Path file, Class<T> type, String expected) throws IOException {
+    return read(file, expected, json -> Json.read("release", json, type));
+  }
+
+  private static <T> T read(Path file, String expected, Function<byte[], T> parser)
+      throws IOException {
     try {
       byte[] json = compact(file, MAX_BYTES);
       Json.version("release", json, VERSION);
-      return Json.read("release", json, type);
+      return parser.apply(json);
     } catch (EvidenceException e) {
       throw new AdminException(
           Reason.INTEGRITY,

@@ -186,9 +186,9 @@ public record Restore(
   }
 
   /** Reads a request for a custodian, and reports what answering it would open. */
-  public static Release.Request reviewRequest(Path home, Path file, Listener listener)
+  public static CustodianRequest reviewRequest(Path home, Path file, Listener listener)
       throws IOException, InterruptedException {
-    Release.Request request = Release.Request.read(file);
+    CustodianRequest request = Release.readRequest(file);
     List<BackupHeader> headers = request.headers();
     if (headers.isEmpty()) {
       throw new AdminException(Reason.INTEGRITY, file + " names no backup: get the file again");
@@ -205,6 +205,7 @@ public record Restore(
                   listener.progress(
                       "This machine has no records of that ring, so it cannot tell whether the copy is stale or its member revoked."));
     }
+    request.consequences().forEach(listener::progress);
     return request;
   }
 

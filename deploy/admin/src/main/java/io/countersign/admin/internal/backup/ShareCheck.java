@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.unlock.Keepers;
+import io.countersign.protocol.internal.unlock.LockFile;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.KeyShare;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -24,10 +25,13 @@ import java.io.SequenceInputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** Proves in memory that a device's content has the shares that the record lists. */
 final class ShareCheck implements Archive.Visitor {
@@ -38,10 +42,11 @@ final class ShareCheck implements Archive.Visitor {
 
   private final Map<String, byte[]> sealed = new HashMap<>();
   private final Map<String, String> locks = new HashMap<>();
+  private final Set<String> unlocked = new HashSet<>();
   private byte[] passphrase = new byte[0];
 
   /** The part of a lock file that names its cards. */
-  record LockFile(Group group) {}
+  record LockCards(Group group) {}
 
   record Group(Keepers keepers) {}
 
@@ -61,9 +66,31 @@ final class ShareCheck implements Archive.Visitor {
     } else if (name.endsWith(LOCK)) {
       locks.put(name, new String(start, StandardCharsets.UTF_8));
     } else if (name.matches("[^/]+/[^/]+\\.share")) {
-      label(start).ifPresent(label -> sealed.put(label.keyId() + label.row(), start));
+      add(start);
     }
     return new SequenceInputStream(new ByteArrayInputStream(start), content);
+  }
+
+  private void add(byte[] file) {
+    label(file).ifPresent(label -> sealed.put(label.keyId() + label.row(), file));
+  }
+
+  /** Returns the lock that holds a key's share, if there is one. */
+  Optional<LockFile> lock(Ring.KeySet key) {
+    return Optional.ofNullable(locks.get(PartyContent.SHARES + "/" + key.name() + LOCK))
+        .filter(text -> isLocked(key))
+        .map(text -> LockFile.read(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** Takes the share files out of a key's opened lock, for {@link #require} to check. */
+  void addUnlocked(Ring.KeySet key, Collection<byte[]> files) {
+    files.forEach(this::add);
+    unlocked.add(key.name());
+  }
+
+  /** Wipes the passphrase. */
+  void forget() {
+    Arrays.fill(passphrase, (byte) 0);
   }
 
   /** Returns true if the key's lock file, which only approvers can open, names all its sharings. */
@@ -86,9 +113,9 @@ final class ShareCheck implements Archive.Visitor {
         }
         continue;
       }
-      LockFile lock =
+      LockCards lock =
           Json.readIgnoringUnknown(
-              "share:lock", file.getBytes(StandardCharsets.UTF_8), LockFile.class);
+              "share:lock", file.getBytes(StandardCharsets.UTF_8), LockCards.class);
       if (!copy.locks().contains(CopyEntries.lock(key.name(), lock.group().keepers()))) {
         throw new AdminException(
             Reason.REFUSED,
@@ -117,17 +144,22 @@ final class ShareCheck implements Archive.Visitor {
     List<VaultKey> vaults = new ArrayList<>();
     try (Passphrase secret = Passphrase.of(passphrase)) {
       for (Ring.KeySet key : keys) {
-        if (isLocked(key)) {
-          lines.add("key " + key.name() + ": locked by its approvers, so the share was not opened");
+        if (isLocked(key) && !unlocked.contains(key.name())) {
+          lines.add(
+              "key "
+                  + key.name()
+                  + ": locked by its approvers, so the share was not opened; --ask opens it");
         } else {
           key.families().values().forEach(record -> require(key, device, record, secret, vaults));
-          lines.add("key " + key.name() + ": the share matches the record");
+          lines.add(
+              "key %s: %sthe share matches the record"
+                  .formatted(key.name(), isLocked(key) ? "its lock opens, and " : ""));
         }
       }
       return lines;
     } finally {
       vaults.forEach(VaultKey::close);
-      Arrays.fill(passphrase, (byte) 0);
+      forget();
     }
   }
 

@@ -8,6 +8,8 @@ import io.countersign.protocol.internal.backup.CopyState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 
@@ -39,18 +41,48 @@ public record VerifiedBackup(
       Listener listener)
       throws IOException, InterruptedException {
     List<BackupFile> files = BackupFile.read(paths);
+    Ring ring = requireCurrent(home, name, trust, files, listener);
+    Map<BackupFile, ShareCheck> checks = new HashMap<>();
+    try {
+      if (!cards.isEmpty()) {
+        for (Map.Entry<BackupFile, KeyPieces> one : cards.pieces(files).entrySet()) {
+          ShareCheck check = new ShareCheck();
+          checks.put(one.getKey(), check);
+          one.getKey().open(one.getValue().key(), content -> Archive.read(content, check));
+        }
+      }
+      return conclude(RingFolder.of(home, name), ring, trust, files, checks, listener);
+    } finally {
+      checks.values().forEach(ShareCheck::forget);
+    }
+  }
+
+  /**
+   * Returns the ring at the latest record in reach, and refuses a file that it would not restore.
+   */
+  static Ring requireCurrent(
+      Path home, String name, BackupTrust trust, List<BackupFile> files, Listener listener)
+      throws IOException, InterruptedException {
     Ring ring = KnownRing.of(home, name, trust, files, /* formerKeys= */ false, listener).ring();
     files.forEach(file -> Copies.requireRestorable(ring, file, trust.partial()));
+    return ring;
+  }
+
+  /** Checks the shares of the files that were decrypted, and signs receipts for all. */
+  static List<VerifiedBackup> conclude(
+      RingFolder folder,
+      Ring ring,
+      BackupTrust trust,
+      List<BackupFile> files,
+      Map<BackupFile, ShareCheck> decrypted,
+      Listener listener)
+      throws IOException, InterruptedException {
     List<VerifiedBackup> results = new ArrayList<>();
-    for (Map.Entry<BackupFile, KeyPieces> one : cards.pieces(files).entrySet()) {
-      BackupFile file = one.getKey();
+    for (BackupFile file : new LinkedHashSet<>(files)) {
       Custody.Copy copy = Copies.requireRestorable(ring, file, trust.partial());
-      List<String> shares = List.of();
-      if (!cards.isEmpty()) {
-        ShareCheck check = new ShareCheck();
-        file.open(one.getValue().key(), content -> Archive.read(content, check));
-        shares = check.require(copy.party(), CopyState.usableKeys(ring, copy));
-      }
+      ShareCheck check = decrypted.get(file);
+      List<String> shares =
+          check == null ? List.of() : check.require(copy.party(), CopyState.usableKeys(ring, copy));
       CopyState held = CopyState.of(ring, copy);
       Custody.Copy listed = ring.policy().custody().copy(file.header().copy()).orElseThrow();
       results.add(
@@ -60,10 +92,10 @@ public record VerifiedBackup(
               file.header().time().toString(),
               ring.sequence(),
               CopyState.of(ring, listed).with(held.state(), held.reason()).byCards(),
-              !cards.isEmpty(),
+              check != null,
               shares));
     }
-    new ReceiptExchange(RingFolder.of(home, name), ring).confirm(files, listener);
+    new ReceiptExchange(folder, ring).confirm(files, listener);
     return results;
   }
 }

@@ -91,7 +91,7 @@ class RestoreTest {
   void withoutCardsItAsksTheCustodiansAndOneAnswerIsTooFew() throws Exception {
     List<Path> files = List.of(backup());
     Release.Request asked = ((Restore.NeedsPieces) restore().parties(files, false)).request();
-    Release.Request read =
+    CustodianRequest read =
         Restore.reviewRequest(
             home, Files.write(home.resolve("request"), Json.write(asked)), lines::add);
     assertThat(read.words()).isEqualTo(asked.words());

@@ -1,6 +1,6 @@
 package io.countersign.deploy.cli.internal.backup;
 
-import io.countersign.admin.internal.backup.CustodianCards;
+import io.countersign.admin.internal.backup.CustodianRequest;
 import io.countersign.admin.internal.backup.Release;
 import io.countersign.admin.internal.backup.Restore;
 import io.countersign.admin.internal.file.OutputFile;
@@ -25,13 +25,16 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign backup release}: a custodian's part in a restore on another machine. */
+/**
+ * {@code countersign backup release}: a custodian's part in a restore or a proof on another
+ * machine.
+ */
 @Writes(DefaultOutput.BACKUP_PIECE)
 @Command(
     name = "release",
     description = {
-      "Give your piece of a backup's key to a replacement.",
-      "Have the person who restores read the request's words to you. Enough pieces give their machine all that the backup holds. Only that machine can read the answer.",
+      "Give your piece of a backup's key for a restore or a proof.",
+      "Have the person who asks read the request's words to you. Enough pieces give their machine all that the backup holds. Only that machine can read the answer.",
       "Exit codes: 0 written; 1 local error; 3 other words, a revoked member, or not a custodian; 6 damaged."
     },
     mixinStandardHelpOptions = true)
@@ -42,7 +45,7 @@ final class ReleaseCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "REQUEST",
-      description = "The request that 'countersign backup restore' wrote.")
+      description = "The request that 'countersign backup restore' or 'backup verify --ask' wrote.")
   private Path file = Path.of("");
 
   @Option(
@@ -53,11 +56,9 @@ final class ReleaseCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Release.Request request = Restore.reviewRequest(options.home(), file, Console::say);
+    CustodianRequest request = Restore.reviewRequest(options.home(), file, Console::say);
     words.require(
-        "the person who restores",
-        request.words(),
-        WordsPrompt.answers(options.isNonInteractive()));
+        request.asker(), request.words(), WordsPrompt.answers(options.isNonInteractive()));
     try (ApproverCard unlocked = card.unlock(options)) {
       List<Path> inputs = new ArrayList<>(card.files());
       inputs.add(file);
@@ -67,9 +68,9 @@ final class ReleaseCommand implements Callable<Integer> {
                   OutputFile.Existing.KEEP,
                   inputs)
               .apartFromJson(options.json());
-      List<byte[]> pieces = CustodianCards.open(unlocked, request.headers());
+      List<byte[]> pieces = request.open(unlocked);
       answer.write(Octets.of(Json.write(request.answer(pieces))), Release.startsWith("pieces"));
-      Console.say("send " + answer + " to the person who restores");
+      Console.say("send " + answer + " to " + request.asker());
       if (options.json()) {
         Console.json(Map.of("file", answer.toString(), "pieces", pieces.size()));
       }

@@ -90,7 +90,7 @@ public final class RestoreCommand implements Callable<Integer> {
       return standBy(whenDown.get());
     }
     if (!paths.isEmpty() && !options.folder().exists()) {
-      options.defaultOnSite(Backups.ringOf(paths.get(0)));
+      options.defaultToRingOfFile(Backups.ringOf(paths.get(0)));
     }
     Restore restore =
         new Restore(

@@ -40,6 +40,11 @@ public final class WelcomeCommand implements Callable<Integer> {
       description = "The welcome file (default: RING.welcome).")
   private String output = "";
 
+  @Option(
+      names = "--for-restore",
+      description = "Print the command for a machine that restores backups.")
+  private boolean forRestore;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     options.defaultToOnlyRing();
@@ -51,7 +56,7 @@ public final class WelcomeCommand implements Callable<Integer> {
           file.write(
               Welcome.of(session, who.folder(options)),
               session.ring(),
-              "node install",
+              forRestore ? "backup restore FILE... --welcome" : "node install",
               Console::say);
       if (options.json()) {
         Console.json(result);

@@ -23,6 +23,7 @@ public enum DefaultOutput {
   BACKUP,
   BACKUP_PIECE,
   RESTORE_REQUEST,
+  PROOF_REQUEST,
   ADOPTION_SCRIPT,
   VALIDATOR,
   REBUILDER,
@@ -68,6 +69,7 @@ public enum DefaultOutput {
       case BACKUP -> endsIn(name, ".backup", ".standby", ".hot-standby");
       case BACKUP_PIECE -> endsIn(name, ".piece");
       case RESTORE_REQUEST -> name.equals("restore.request");
+      case PROOF_REQUEST -> name.equals("proof.request");
       case ADOPTION_SCRIPT -> extendsArgument(name, words, "-adopt.sh");
       case VALIDATOR -> endsIn(name, ".validator");
       case REBUILDER -> endsIn(name, ".rebuilder");

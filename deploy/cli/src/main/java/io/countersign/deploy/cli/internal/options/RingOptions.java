@@ -82,10 +82,11 @@ public final class RingOptions {
     }
   }
 
-  /** Chooses a ring for a site's host that has none yet, unless one was named. */
-  public void defaultOnSite(String name) {
-    if (ring == null && SystemPlace.forHome(home()).isPresent()) {
-      ring = name;
+  /** Chooses the ring that a file names, unless one was named or this machine has its own. */
+  public void defaultToRingOfFile(String name) {
+    if (ring == null) {
+      ring =
+          SystemPlace.forHome(home()).isPresent() ? name : RingHome.onlyRemote(home()).orElse(name);
     }
   }
 

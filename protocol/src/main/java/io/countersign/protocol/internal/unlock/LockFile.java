@@ -1,4 +1,4 @@
-package io.countersign.device;
+package io.countersign.protocol.internal.unlock;
 
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.P256KeyPair;
@@ -7,9 +7,6 @@ import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
-import io.countersign.protocol.internal.unlock.CapsuleKey;
-import io.countersign.protocol.internal.unlock.SealedBox;
-import io.countersign.protocol.internal.unlock.UnlockGroup;
 import io.countersign.protocol.thresholdrsa.Capsule;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Enc;
@@ -34,7 +31,7 @@ import java.util.stream.Stream;
  * @param files share files by name, each encrypted to the lock key
  */
 @ReadsUpTo(LockFile.VERSION)
-record LockFile(
+public record LockFile(
     int v,
     UnlockGroup group,
     long counter,
@@ -49,12 +46,13 @@ record LockFile(
   private static final String CHECK = "share:lock";
   private static final int LOCAL_BYTES = 32;
 
-  LockFile {
+  public LockFile {
     files = Map.copyOf(files);
   }
 
   /** Draws a capsule for a new lock key. The result holds no file yet. */
-  static LockFile create(UnlockGroup group, long counter, P256KeyPair pair, SecureRandom random) {
+  public static LockFile create(
+      UnlockGroup group, long counter, P256KeyPair pair, SecureRandom random) {
     byte[] local = new byte[LOCAL_BYTES];
     random.nextBytes(local);
     Octets label = group.label(counter);
@@ -77,12 +75,12 @@ record LockFile(
   }
 
   /** Parses a file's content. */
-  static LockFile read(byte[] json) {
+  public static LockFile read(byte[] json) {
     return Json.read(CHECK, json, LockFile.class);
   }
 
   /** Returns a copy with further share files. */
-  LockFile with(Map<String, byte[]> added) {
+  public LockFile with(Map<String, byte[]> added) {
     Map<String, SealedBox> all = new HashMap<>(files);
     added.forEach((name, file) -> all.put(name, SealedBox.seal(lockKey, context(name), file)));
     Octets header = added.values().stream().flatMap(LockFile::blank).findFirst().orElse(sample);
@@ -100,14 +98,14 @@ record LockFile(
   }
 
   /** Returns a copy without the share files whose names match. */
-  LockFile without(Predicate<String> names) {
+  public LockFile without(Predicate<String> names) {
     Map<String, SealedBox> kept = new HashMap<>(files);
     kept.keySet().removeIf(names);
     return new LockFile(v, group, counter, capsule, local, lockKey, blob, sample, kept);
   }
 
   /** Decrypts the lock key with the capsule's secret, which it wipes. The caller closes the key. */
-  AgreementKey open(byte[] root) {
+  public AgreementKey open(byte[] root) {
     try (CapsuleKey key = new CapsuleKey(group.id(), group.label(counter), root, local)) {
       return key(key.open(blob));
     } finally {
@@ -116,7 +114,7 @@ record LockFile(
   }
 
   /** Decrypts the share files whose names match. */
-  Map<String, byte[]> open(AgreementKey key, Predicate<String> names) {
+  public Map<String, byte[]> open(AgreementKey key, Predicate<String> names) {
     Map<String, byte[]> opened = new HashMap<>();
     without(names.negate())
         .files
@@ -127,7 +125,7 @@ record LockFile(
   }
 
   /** Encrypts a later lock key to this one, so that answers for this capsule stay useful. */
-  SealedBox link(P256KeyPair later) {
+  public SealedBox link(P256KeyPair later) {
     byte[] pem = later.pkcs8Pem();
     try {
       return SealedBox.seal(lockKey, context(""), pem);
@@ -137,12 +135,12 @@ record LockFile(
   }
 
   /** Decrypts the later lock key of a {@link #link}. The caller closes it. */
-  AgreementKey follow(SealedBox link, AgreementKey key) {
+  public AgreementKey follow(SealedBox link, AgreementKey key) {
     return key(link.open(key, context("")));
   }
 
   /** Loads a private key, and wipes its text. */
-  AgreementKey key(Optional<byte[]> decrypted) {
+  public AgreementKey key(Optional<byte[]> decrypted) {
     byte[] pem = decrypted.orElseThrow(this::damaged);
     try {
       return AgreementKey.fromPem(pem);

@@ -1,0 +1,24 @@
+package io.countersign.admin.internal.backup;
+
+import io.countersign.agent.ApproverCard;
+import java.util.List;
+
+/** A public file that asks people for their pieces of backups, for a restore or a proof. */
+public sealed interface CustodianRequest permits Release.Request, ProofRequest {
+  List<BackupHeader> headers();
+
+  /** Returns the words that authenticate the whole request. */
+  String words();
+
+  /** Returns the request's maker as messages name them. */
+  String asker();
+
+  /** Returns the lines that a person must read before answering, beside the list of backups. */
+  List<String> consequences();
+
+  /** Returns a card's secret pieces, and fails if it has none. */
+  List<byte[]> open(ApproverCard card);
+
+  /** Encrypts pieces to the machine that asks. */
+  Release.Answer answer(List<byte[]> pieces);
+}
