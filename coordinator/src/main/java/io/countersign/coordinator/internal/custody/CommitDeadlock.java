@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.custody;
 
-import io.countersign.coordinator.internal.assessment.BoundDevices;
 import io.countersign.coordinator.CustodyView;
+import io.countersign.coordinator.internal.assessment.BoundDevices;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
@@ -21,7 +21,7 @@ import java.util.Set;
  * restore lost.
  */
 final class CommitDeadlock {
-private CommitDeadlock() {}
+  private CommitDeadlock() {}
 
   /** Describes the deadlock and the way out, if enough devices run and can agree on no record. */
   static Optional<OrderViews.Stage> find(Turn turn, Set<String> bound) {

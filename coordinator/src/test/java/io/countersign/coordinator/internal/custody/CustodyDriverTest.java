@@ -1,12 +1,12 @@
 package io.countersign.coordinator.internal.custody;
 
-import io.countersign.coordinator.internal.assessment.BoundDevices;
 import static io.countersign.protocol.evidence.RingRecord.SWA;
 import static io.countersign.protocol.testing.TestRing.MAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.FakeHolder.Fault;
+import io.countersign.coordinator.internal.assessment.BoundDevices;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.RingChange;

@@ -1,8 +1,8 @@
 package io.countersign.admin.internal.backup;
 
-import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.agent.ApproverCard;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.ceremony.HashWords;
@@ -172,10 +172,10 @@ public final class Release {
   }
 
   /** Returns the request's private key. The caller closes it. */
-AgreementKey recipient() throws IOException {
-String pem = PublicKeyFile.pem("PRIVATE KEY", HexFormat.of().parseHex(stored().pkcs8()));
-return AgreementKey.fromPem(pem.getBytes(StandardCharsets.US_ASCII));
-}
+  AgreementKey recipient() throws IOException {
+    String pem = PublicKeyFile.pem("PRIVATE KEY", HexFormat.of().parseHex(stored().pkcs8()));
+    return AgreementKey.fromPem(pem.getBytes(StandardCharsets.US_ASCII));
+  }
 
   private ApproverCard.Agreement key() throws IOException {
     StoredKey key = stored();
