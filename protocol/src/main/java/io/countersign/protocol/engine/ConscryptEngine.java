@@ -36,9 +36,10 @@ final class ConscryptEngine extends HeapEngine {
     return NAME;
   }
 
-  @Override
-  public boolean constantTime() {
-    return true;
+  /** Returns false, because a refreshed share has several digits. Callers then blind the base. */
+@Override
+public boolean constantTime() {
+return false;
   }
 
   @Override

@@ -9,6 +9,11 @@ import org.junit.jupiter.api.Test;
 
 class EnginesTest {
   @Test
+void everyEngineThatUsesBigIntegerOnSecretsIsBlinded() {
+assertThat(Engines.available()).allSatisfy(engine -> assertThat(engine.constantTime()).isEqualTo(engine.name().equals("openssl")));
+}
+
+@Test
   void reportsAllEnginesInTheOrderOfPreference() {
     List<EngineReport> report = Engines.report();
 
