@@ -174,10 +174,9 @@ final class BoardRules {
       throw new CeremonyException(
           new Fault(
               "ceremony:roster",
-              next.from(),
-              "its %s is about roster %s, here is %s: it, the table, or who stands between them"
-                      .formatted(next.kind().label(), Name.printable(next.message().roster()), ours)
-                  + " shows different things to different parties"),
+              "",
+"the %s of %s is about roster %s, here is %s: that party, the table, or a relay shows different things to different parties"
+.formatted(next.kind().label(), next.from(), Name.printable(next.message().roster()), ours)),
           List.of(next.text()));
     }
   }
@@ -263,13 +262,14 @@ final class BoardRules {
     return ((CeremonyMessage.Installed) said.message()).receipts();
   }
 
-  private Facts same(Said next, String what, String theirs, String ours) {
+  /** Requires equal hashes. The sender may have been shown other messages, so nobody is blamed. */
+private Facts same(Said next, String what, String theirs, String ours) {
     if (!theirs.equals(ours)) {
       throw new CeremonyException(
           new Fault(
               "ceremony:" + next.kind().label(),
-              next.from(),
-              "it has %s %s, here is %s".formatted(what, Name.printable(theirs), ours)),
+              "",
+"%s has %s %s, here is %s: it lies, or another party has sent two versions".formatted(next.from(), what, Name.printable(theirs), ours)),
           List.of(next.text()));
     }
     return facts;

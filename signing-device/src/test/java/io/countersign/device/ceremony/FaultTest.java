@@ -217,7 +217,7 @@ class FaultTest {
   }
 
   @Test
-  void findsTheLeadThatShowsDifferentDealsToDifferentDevices() {
+  void blamesNoDeviceWhenTheLeadShowsDifferentDeals() {
     run.shown =
         (seat, text) -> {
           if (seat.equals("cobalt") && Said.read(text).message() instanceof Dealt dealt) {
@@ -231,6 +231,7 @@ class FaultTest {
     run.run();
 
     assertThat(run.stopped().orElseThrow().check()).isEqualTo("ceremony:holds");
+assertThat(run.stopped().orElseThrow().who()).isEmpty();
     assertThat(run.seats.values()).allMatch(seat -> seat.installed().isEmpty());
   }
 
