@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.request;
 
+import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.survival.AcceptedLoss;
 import io.countersign.coordinator.internal.survival.CardUses;
@@ -37,11 +38,13 @@ import java.util.stream.Stream;
  */
 public final class SurvivalGate {
   private final Ring ring;
+private final Health health;
   private final List<String> accepted;
   private final List<Risk> risks;
 
   SurvivalGate(RequestState stored, QuorumView view, StepContext context) {
     this.ring = view.ring();
+this.health = context.health();
     this.accepted = AcceptedLoss.of(stored.resolved().request());
     this.risks =
         proposed(stored, ring).stream()
@@ -84,11 +87,7 @@ public final class SurvivalGate {
             approvers.contains(card.name())
                 || card.serial().equals(stored.resolved().signed().jws().keyId())
                 || context.cards().prove(card.name(), after.record(), requested)
-                || context
-                    .health()
-                    .node(card.node())
-                    .filter(node -> node.reachable() && node.policies().containsKey(card.name()))
-                    .isPresent();
+                || (context.health().canAsk(card.name(), card.node()) && !context.health().decidesManually(card.name(), card.node()));
     return Signs.of(ring, context.health(), after)
         .with(name -> ring.agent(name).filter(proved).isPresent(), Signs.Sign.SHOWN);
   }
@@ -150,7 +149,11 @@ public final class SurvivalGate {
         .toList();
   }
 
-  /** Returns whose proof is missing and how it is given, or empty if the record may be signed. */
+  private boolean decidesInPerson(String name) {
+return ring.policy().kind(name) == AgentKind.PERSON || ring.agent(name).filter(card -> health.decidesManually(name, card.node())).isPresent();
+}
+
+/** Returns whose proof is missing and how it is given, or empty if the record may be signed. */
   Optional<String> whyHeld() {
     if (risks.isEmpty()) {
       return Optional.empty();
@@ -162,7 +165,7 @@ public final class SurvivalGate {
               .formatted(risk.key(), risk.certain() ? "would" : "could", risk.why()));
     }
     List<String> people =
-        cards().stream().filter(name -> ring.policy().kind(name) == AgentKind.PERSON).toList();
+        cards().stream().filter(this::decidesInPerson).toList();
     if (!people.isEmpty()) {
       parts.add(
           "a person gives proof by approving, by running 'countersign inbox --card CARD', or by opening the console's inbox");

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.survival;
 
+import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.health.Health;
@@ -97,7 +98,7 @@ public record Signs(Map<String, Report> devices, LocksView locks, Function<Strin
     for (StatusView.AgentView agent : status.agents()) {
       if (agent.state().equals(LOST)) {
         cards.put(agent.name(), Sign.GONE);
-      } else if (!agent.node().isEmpty() && agent.state().equals("up")) {
+      } else if (!agent.node().isEmpty() && agent.state().equals("up") && !agent.policy().equals(AgentProtocol.AgentState.ASK)) {
         cards.put(agent.name(), Sign.SHOWN);
       }
     }
