@@ -35,6 +35,27 @@ hide_nodes() {
   done
 }
 
+# At boot, generators run before a separate /var is mounted. The units then wait for the mounts, and for a second run.
+cat >"$output/reload-for-countersign.service" <<UNIT
+[Unit]
+Description=Generate the settings that keep Countersign's units apart
+RequiresMountsFor=$nodes $servers
+ConditionPathExists=$output/countersign-unread
+
+[Service]
+Type=oneshot
+RemainAfterExit=yes
+ExecStart=systemctl daemon-reload
+UNIT
+for template in countersign countersign-serve; do
+  mkdir -p "$output/$template@.service.d"
+  printf '%s\n' '[Unit]' Wants=reload-for-countersign.service After=reload-for-countersign.service >"$output/$template@.service.d/mounts.conf"
+done
+[ -d "$nodes" ] || : >"$output/countersign-unread"
+for enabled in /etc/systemd/system/multi-user.target.wants/countersign@*.service; do
+  [ ! -h "$enabled" ] || [ -f "$nodes/$(basename "${enabled##*@}" .service)/node.conf" ] || : >"$output/countersign-unread"
+done
+
 for own in "$nodes"/*; do
   if [ -f "$own/node.conf" ]; then
     hide "countersign@${own##*/}" "$nodes"/rings/*/client* "$servers/rings" "$servers/joining" "$servers"/*/rings
