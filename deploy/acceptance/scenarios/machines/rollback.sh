@@ -37,6 +37,9 @@ votes_before=$(votes) waiting=$(document)
 says '[45]' '' cs sign "$waiting" --wait 1
 start_nodes basalt
 eventually test -f "$nodes/basalt/run/given-up"
+says 1 'device basalt: has halted.*older copy' cs doctor
+has said 'countersign node accept-rollback basalt'
+! grep -q 'node start basalt' said || fail "$(cat said)"
 halted_at=$(entries basalt | wc -l)
 says 65 '' "$countersign" node run --conf "$nodes/basalt/node.conf"
 grep -q 'node accept-rollback' said "$nodes/basalt/run/node.log" || fail "$(cat said)"

@@ -93,23 +93,20 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
 
   /** Returns this assessment with findings from facts that only the caller can reach. */
   public Assessment with(List<Finding> more) {
-    // A service or a paused device on this machine has said more than the coordinator knows of it.
-    List<String> asked =
-        more.stream().filter(one -> one.state().isFault()).map(Finding::subject).toList();
-    Stream<Finding> kept =
-        findings.stream()
-            .filter(
-                one ->
-                    !asked.contains(one.subject())
-                        || one.knownCause()
-                            .filter(
-                                cause ->
-                                    cause.isServiceState() || cause == FindingCause.DEVICE_PAUSED)
-                            .isEmpty());
+    Stream<Finding> kept = findings.stream().filter(one -> more.stream().noneMatch(local -> explains(local, one)));
     return new Assessment(margins, Stream.concat(kept, more.stream()).toList(), parties);
   }
 
-  /** Returns true if everything is known to work. */
+  /** Returns true if a finding of this machine says more than the ring's about the same fault. */
+private static boolean explains(Finding local, Finding remote) {
+return local.state().isFault() && local.subject().equals(remote.subject())
+&& ((local.has(FindingCause.NODE_ROLLED_BACK) && remote.state() != Finding.State.LOST)
+|| remote.has(FindingCause.DEVICE_PAUSED)
+|| remote.has(FindingCause.STANDBY_STALE)
+|| remote.knownCause().filter(FindingCause::isServiceState).isPresent());
+}
+
+/** Returns true if everything is known to work. */
   public boolean isGood() {
     return findings.stream().allMatch(one -> one.state() == Finding.State.ADVICE);
   }

@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The findings that only this machine can make: of its paused devices, renewing backups, hot
+ * The findings that only this machine can make: of its rolled-back nodes, paused devices, renewing backups, hot
  * standbys and crypto services.
  */
 public final class LocalFindings {
@@ -25,7 +25,11 @@ public final class LocalFindings {
   public static List<Finding> of(RingFolder folder) throws InterruptedException {
     List<Finding> found = new ArrayList<>(ServiceHealth.findings(folder));
     found.addAll(SitePause.findings(folder));
-    Renewal.finding(folder).ifPresent(found::add);
+    for (Finding halted : RolledBackNodes.of(folder)) {
+found.removeIf(one -> one.has(FindingCause.SERVICE_DOWN) && one.subject().equals(halted.subject()));
+found.add(halted);
+}
+Renewal.finding(folder).ifPresent(found::add);
     try {
       for (CopyState copy : StandbyReport.failing(folder)) {
         String subject = "hot standby of " + copy.party();

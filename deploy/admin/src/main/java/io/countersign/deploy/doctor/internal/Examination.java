@@ -152,7 +152,7 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
                 node ->
                     lacksShare(finding, node)
                         || finding.subject().equals("crypto service " + node));
-    return here ? Verdict.WRONG : Verdict.AWAY;
+    return here || finding.has(FindingCause.NODE_ROLLED_BACK) ? Verdict.WRONG : Verdict.AWAY;
   }
 
   private static boolean lacksShare(Finding finding, String node) {
@@ -161,6 +161,10 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
   }
 
   private static Diagnosis withoutSymptoms(Diagnosis node, List<Finding> findings) {
+if (findings.stream().anyMatch(one -> one.has(FindingCause.NODE_ROLLED_BACK) && one.subject().endsWith(" " + node.subject()))) {
+return new Diagnosis(node.subject(), Verdict.WRONG, "see its finding",
+node.parts().stream().filter(part -> !List.of("process", "shares").contains(part.subject())).toList());
+}
     return findings.stream().noneMatch(one -> lacksShare(one, node.subject()))
         ? node
         : Diagnoses.group(

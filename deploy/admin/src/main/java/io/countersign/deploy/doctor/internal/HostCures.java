@@ -34,13 +34,7 @@ record HostCures(Ring ring, RingFolder.NodeFolder node) {
         WELCOME, here(List.of("node", "install", ring.name() + ".welcome")), systemctl("restart"));
   }
 
-  List<Step> acceptRollback() {
-    return List.of(
-        systemctl("stop"),
-        here(
-            List.of(
-                "node", "accept-rollback", node.name(), "--reason", "put back from an old copy")));
-  }
+  
 
   /**
    * Returns the steps that move the node's remaining files aside, and then restore its backup or

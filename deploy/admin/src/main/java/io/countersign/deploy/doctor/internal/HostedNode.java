@@ -1,5 +1,7 @@
 package io.countersign.deploy.doctor.internal;
 
+import io.countersign.admin.internal.ring.RolledBackNodes;
+import io.countersign.coordinator.internal.assessment.Wording;
 import io.countersign.admin.internal.host.SiteApprovers;
 import io.countersign.admin.internal.service.PublicHealth;
 import io.countersign.admin.internal.site.UnitReport.Unit;
@@ -64,14 +66,7 @@ final class HostedNode {
     files = folder.node(name);
     party = ring.party(name).orElseThrow();
     unit = host.report().of(name);
-    String kind =
-        switch (party.role()) {
-          case HEARTBEAT -> "heartbeat source";
-          case AGENTS -> "approvers' node";
-          case SERVICE -> "crypto service";
-          default -> party.role().label();
-        };
-    findings = new UnitFindings(kind + " " + name, unit);
+    findings = new UnitFindings(Wording.subject(party), unit);
     cures = new HostCures(ring, files);
   }
 
@@ -124,12 +119,10 @@ final class HostedNode {
           "is an old copy, with keys that the ring no longer accepts",
           cures.replaceFiles());
     }
-    if (isRolledBack(config)) {
-      return fault(
-          FindingCause.NODE_ROLLED_BACK,
-          "has halted, because its directory is an older copy. Put back the newest, or accept the loss",
-          cures.acceptRollback());
-    }
+    Optional<Finding> rolledBack = RolledBackNodes.finding(config, ring);
+if (rolledBack.isPresent()) {
+return rolledBack;
+}
     if (!unit.isActive()
         && !unit.isStarting()
         && !unit.isEnding()
@@ -227,34 +220,7 @@ final class HostedNode {
     }
   }
 
-  /**
-   * Returns true if the log records a rollback that was not accepted. Reads without the log's lock,
-   * which a starting node needs.
-   */
-  private boolean isRolledBack(NodeConfig config) throws IOException {
-    var visitor =
-        new LogVerification.Visitor() {
-          private boolean halted;
-
-          @Override
-          public void record(LogRecord record) {
-            halted =
-                record.kind().equals(Rollback.FOUND)
-                    || (halted && !record.kind().equals(Rollback.ACCEPTED));
-          }
-
-          @Override
-          public void seal(LogHead head) {}
-        };
-    return NodeLog.exists(config.log())
-        && LogArchive.verify(
-                config.log(),
-                new NodeIdentity(party.name(), party.serial()),
-                party::verify,
-                visitor)
-            instanceof LogVerification.Sound
-        && visitor.halted;
-  }
+  
 
   private Optional<Finding> address(NodeConfig config) throws IOException {
     int port = config.bind().listen().port();
