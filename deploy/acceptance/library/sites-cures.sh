@@ -50,7 +50,7 @@ type_cure() {
   local step steps party
   say "$(jq -r '"\(.by): \(.subject): \(.text)"' <<<"$1")"
   rm -rf "$work/carried" && mkdir "$work/carried"
-  mapfile -t steps < <(jq -c --arg holds "$2" '.cure | (map(select(.condition | test($holds))) | select(length > 0)) // map(select(.condition == "")) | .[]' <<<"$1")
+  mapfile -t steps < <(jq -c --arg holds "$2" '.cure | (map(select(.condition | test($holds))) | select(length > 0)) // map(select(.condition | . == "" or endswith("as current"))) | .[]' <<<"$1")
   [ ${#steps[@]} -gt 0 ] || fail "the finding has no cure: $1"
   for step in "${steps[@]}"; do
     [ -n "$(jq -r .shell <<<"$step")" ] || { say "  by hand: $(jq -r .action <<<"$step")" && continue; }

@@ -19,7 +19,8 @@ import java.util.Optional;
  * rolled back or lost.
  */
 record HostCures(Ring ring, RingFolder.NodeFolder node) {
-  private static final Step WELCOME = Step.run("node", "welcome").at("administrator");
+  private static final String IF_CURRENT = "an administrator's 'countersign backup list' shows its backup as current";
+private static final Step WELCOME = Step.run("node", "welcome").at("administrator");
 
   private Step systemctl(String verb) {
     return Step.system("systemctl", verb, UnitReport.NODE + node.name()).at(node.name());
@@ -69,10 +70,11 @@ record HostCures(Ring ring, RingFolder.NodeFolder node) {
                         && copy.kind().equals(Custody.Copy.BACKUP)
                         && copy.restorable())
             .findFirst();
-    backup.map(this::restore).ifPresent(steps::addAll);
+    // This host may have missed a refresh, and has no current receipts.
+backup.map(this::restore).orElse(List.of()).forEach(step -> steps.add(step.onlyIf(IF_CURRENT)));
     rebuild.forEach(
         step ->
-            steps.add(backup.isPresent() ? step.onlyIf("no file of that backup is left") : step));
+            steps.add(backup.isPresent() ? step.onlyIf("that backup is stale, or no file of it is left") : step));
     return steps;
   }
 

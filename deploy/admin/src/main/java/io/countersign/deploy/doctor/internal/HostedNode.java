@@ -205,7 +205,7 @@ return rolledBack;
                             cure.add(
                                 step.condition().isEmpty()
                                     ? step.onlyIf("its files are beyond repair")
-                                    : step));
+                                    : step.onlyIf(step.condition() + ", and its files are beyond repair")));
               }
               return found.withCure(cure);
             });
