@@ -79,7 +79,10 @@ final class Routes {
           List.of("v1", "revoked-services"),
           List.of("v1", "oidc-keys"));
 
-  private static final Pattern SECONDS = Pattern.compile("[0-9]{1,4}");
+  /** A header that comes back with a challenge, so that doctor can try large packets both ways. */
+private static final String ECHO = "Countersign-Echo";
+
+private static final Pattern SECONDS = Pattern.compile("[0-9]{1,4}");
 
   private final Ring ring;
   private final Asker asker;
@@ -267,7 +270,7 @@ final class Routes {
     if (isPublic(request)) {
       return complete(
           switch (segments(request).get(1)) {
-            case "challenge" -> inbox.challenge();
+            case "challenge" -> inbox.challenge().addHeaders(request.getHeader(ECHO).stream().toList());
             case "oidc-keys" -> jobs.issuerKeys();
             default -> revokedServices();
           });

@@ -80,8 +80,9 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
   private static List<Finding> hosted(RingFolder ring, Clock clock) throws InterruptedException {
     try {
       Host host = Host.current(HostFindings.home(ring));
-      return Stream.concat(
-              new HostFindings(ring, host, clock).find().stream(),
+      HostFindings nodes = new HostFindings(ring, host, clock);
+List<Finding> found = nodes.find();
+return Stream.concat(nodes.newest().map(known -> NetworkFindings.probe(known).explain(found)).orElse(found).stream(),
               new Separation(ring, host).find().stream())
           .toList();
     } catch (IOException e) {

@@ -55,7 +55,7 @@ final class HostFindings {
         // NodeCheck reports it.
       }
     }
-    Optional<Ring> newest = records.values().stream().max(Comparator.comparingLong(Ring::sequence));
+    Optional<Ring> newest = newest();
     List<Finding> found = new ArrayList<>();
     if (host.report().text().isEmpty()) {
       found.add(
@@ -92,7 +92,12 @@ final class HostFindings {
     return found;
   }
 
-  private List<UnitFindings> servers() {
+  /** Returns the latest records that {@link #find} has read. */
+Optional<Ring> newest() {
+return records.values().stream().max(Comparator.comparingLong(Ring::sequence));
+}
+
+private List<UnitFindings> servers() {
     List<UnitFindings> servers = new ArrayList<>();
     host.report()
         .units()
