@@ -1,5 +1,8 @@
 package io.countersign.coordinator.http;
 
+import java.time.Duration;
+import io.countersign.coordinator.internal.assessment.Cures;
+import io.countersign.coordinator.internal.assessment.Sign;
 import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CustodyView;
@@ -46,7 +49,10 @@ final class FactFinder {
   /** Half of Prometheus's default scrape timeout. */
   private static final long STORE_SECONDS = 5;
 
-  private final HttpSetup setup;
+  /** The time that other hosts' nodes get to find a coordinator that has started. */
+private static final Duration RECONNECTING = Duration.ofSeconds(75);
+
+private final HttpSetup setup;
   private final Asker asker;
   private final TokenRoutes tokens;
   private final Callers callers;
@@ -175,7 +181,9 @@ final class FactFinder {
   }
 
   Signs signs() {
-    return callers.signs(setup.ring()).with(SignWatch.get(asker.system()).signs().signs());
+    Signs known = callers.signs(setup.ring()).with(SignWatch.get(asker.system()).signs().signs());
+return Duration.ofSeconds(asker.system().uptime()).compareTo(RECONNECTING) < 0 && !Cures.isLocal(setup.ring())
+? known.with(List.of(new Sign(setup.coordinator(), Sign.STARTING, 0, ""))) : known;
   }
 
   CompletionStage<DatabaseView> database() {

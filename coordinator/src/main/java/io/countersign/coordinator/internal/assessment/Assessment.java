@@ -75,6 +75,7 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
     Optional<RequesterFindings> requesters =
         shares.map(known -> new RequesterFindings(known, facts.pauses()));
     requesters.map(one -> one.find(findings)).ifPresent(findings::addAll);
+signs.ifPresent(known -> StartFindings.explain(findings, known, parties));
     return new Assessment(
         requesters.map(RequesterFindings::margins).orElse(List.of()), findings, parties);
   }

@@ -60,7 +60,11 @@ class AssessmentTest {
     return found;
   }
 
-  private Finding only(String cause, State state) {
+  private List<Finding> with(String cause) {
+return assessment().findings().stream().filter(one -> one.cause().equals(cause)).toList();
+}
+
+private Finding only(String cause, State state) {
     List<Finding> found = assessment().findings();
     assertThat(found).extracting(Finding::cause).containsExactly(cause);
     assertThat(found.get(0).state()).isEqualTo(state);
@@ -101,6 +105,23 @@ class AssessmentTest {
   }
 
   @Test
+void aCoordinatorThatHasJustStartedSuggestsNoRepair() {
+reports.state("down", "device-1").signs(List.of());
+assertThat(commands(with("device-down").get(0))).isNotEmpty();
+
+reports.signs(List.of(new Sign("hub", Sign.STARTING, 0, "")));
+assertThat(commands(with("device-down").get(0))).isEmpty();
+assertThat(with("device-down").get(0).state()).isEqualTo(State.UNKNOWN);
+}
+
+@Test
+void aRollbackOnThisMachineReplacesTheAdviceToStart() {
+reports.state("down", "device-1");
+Finding halted = Finding.of(FindingCause.NODE_ROLLED_BACK, Wording.subject(ring.party("device-1").orElseThrow()), State.NEEDS_STEP, "has halted");
+assertThat(assessment().with(List.of(halted)).findings()).containsExactly(halted);
+}
+
+@Test
   void aHealthyRingHasNoFinding() {
     lock(Custody.Storage.REQUEST);
     assertThat(assessment().findings()).isEmpty();
