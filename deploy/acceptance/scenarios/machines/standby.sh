@@ -38,6 +38,7 @@ eventually grep -q 'is current' watch.log
 must cs key refresh main --wait "$limit"
 eventually grep -q "at record $(cs status --format json | jq .record)$" watch.log
 soon 0 'on spare  current$' cs status --all
+eventually json 'all(.findings[]; .cause != "standby-stale")' cs status
 kill $feed
 wait $feed || true
 echo damaged >hot/amber.hot-standby

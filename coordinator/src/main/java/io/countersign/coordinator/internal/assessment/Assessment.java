@@ -69,7 +69,8 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
         .map(known -> RenewalFindings.of(ring, known, facts.now()))
         .ifPresent(findings::addAll);
 
-    RefreshFindings.of(ring, facts.now()).ifPresent(findings::add);
+    facts.receipts().map(known -> new StandbyFindings(ring, known, facts.now()).find()).ifPresent(findings::addAll);
+RefreshFindings.of(ring, facts.now()).ifPresent(findings::add);
     UpgradeFindings.of(ring).ifPresent(findings::add);
     findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));
     Optional<RequesterFindings> requesters =

@@ -1,5 +1,10 @@
 package io.countersign.coordinator.internal.assessment;
 
+import java.util.Optional;
+import java.time.Instant;
+import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.internal.backup.CopyReceipt;
+import io.countersign.protocol.internal.backup.CopyReceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -105,6 +110,20 @@ private Finding only(String cause, State state) {
   }
 
   @Test
+void aHotStandbyIsStaleOnceItsReceiptsStop() {
+Custody.Copy copy = CopyEntries.hot(ring, "device-1", people.enrol("spare"));
+people.take(ring, RingChange.of(ring).custody(custody -> custody.with(copy)));
+String receipt = CopyReceipt.sign(ring, copy.id(), "file", TestRing.REQUESTER, MADE.identity(TestRing.REQUESTER), Instant.EPOCH);
+CopyReceipts receipts = CopyReceipts.NONE.with(ring, List.of(receipt));
+Facts late = new Facts(ring, Instant.ofEpochSecond(301), Optional.empty(), List.of()).with(receipts);
+
+assertThat(new StandbyFindings(ring, CopyReceipts.NONE, Instant.EPOCH).find()).extracting(Finding::state).containsExactly(State.ADVICE);
+assertThat(new StandbyFindings(ring, receipts, Instant.ofEpochSecond(300)).find()).isEmpty();
+assertThat(Assessment.of(late).findings()).anyMatch(one -> one.has(FindingCause.STANDBY_STALE) && one.state().isFault());
+assertThat(late.copies()).extracting(CopyState::restorable).containsExactly(false);
+}
+
+@Test
 void aCoordinatorThatHasJustStartedSuggestsNoRepair() {
 reports.state("down", "device-1").signs(List.of());
 assertThat(commands(with("device-down").get(0))).isNotEmpty();

@@ -135,7 +135,7 @@ public record CopyState(
       state = REVOKED;
       reason = party.name() + " is revoked";
     } else if (HotStandbys.isHot(copy)) {
-      reason = "only 'countersign doctor' on its machine can confirm that";
+      reason = "only its own machine can confirm that";
     } else if (RenewingBackups.renews(copy)) {
       if (!RenewingBackups.of(ring, copy.party()).equals(Optional.of(copy))) {
         state = STALE;

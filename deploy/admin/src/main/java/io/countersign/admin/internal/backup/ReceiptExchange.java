@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.backup;
 
+import io.countersign.protocol.internal.text.Causes;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
@@ -141,7 +142,17 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
     }
   }
 
-  private String tagged(BackupFile file) {
+  /** Tells a coordinator that a hot standby could take over with this file. Returns any failure. */
+Optional<String> confirmStandby(BackupFile file) throws InterruptedException {
+try (NodeKeys keys = NodeKeys.openCached(folder.clientConfig(), Clock.systemUTC())) {
+String receipt = CopyReceipt.sign(ring, file.header().copy(), file.fingerprint(), requester().party(), keys.identity(), Instant.now());
+return send(List.of(receipt), coordinators());
+} catch (ConfigException | IOException e) {
+return Optional.of(Causes.of(e));
+}
+}
+
+private String tagged(BackupFile file) {
     Custody.Copy copy = ring.policy().custody().copy(file.header().copy()).orElseThrow();
     return file.fingerprint() + CopyEntries.contentTag(KnownRing.sealedAt(file), copy);
   }

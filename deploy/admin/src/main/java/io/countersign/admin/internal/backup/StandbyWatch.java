@@ -36,7 +36,14 @@ public final class StandbyWatch {
   private static final Duration POLL = Duration.ofSeconds(1);
   private static final Duration RETRY = Duration.ofSeconds(10);
 
-  /** The restore of the device from a file. */
+  private static final Duration CONFIRM = Duration.ofMinutes(1);
+
+/** The delivery of a receipt for the kept file, which returns any failure. */
+interface Confirmation {
+Optional<String> send(ReceiptExchange receipts, BackupFile file) throws InterruptedException;
+}
+
+/** The restore of the device from a file. */
   interface Takeover {
     Restore.Result from(Path file, boolean replace) throws IOException, InterruptedException;
   }
@@ -44,6 +51,7 @@ public final class StandbyWatch {
   private final Restore restore;
   private final Function<RingFolder, LiveRing> connect;
   private final Takeover takeover;
+private final Confirmation confirmation;
   private final Ticker ticker;
   private final RingFolder folder;
   private final Path source;
@@ -52,7 +60,8 @@ public final class StandbyWatch {
 
   private List<Long> seen = List.of();
   private Optional<Deadline> retry = Optional.empty();
-  private String sourceProblem = "";
+  private Optional<Deadline> confirmed = Optional.empty();
+private String sourceProblem = "";
   private String keptProblem = "";
 
   /**
@@ -65,7 +74,8 @@ public final class StandbyWatch {
         downtime,
         folder -> LiveRing.of(Session.uncached(folder, Listener.SILENT)),
         (file, replace) -> restore.parties(List.of(file), replace),
-        Ticker.SYSTEM);
+        ReceiptExchange::confirmStandby,
+Ticker.SYSTEM);
   }
 
   StandbyWatch(
@@ -74,7 +84,9 @@ public final class StandbyWatch {
       Duration downtime,
       Function<RingFolder, LiveRing> connect,
       Takeover takeover,
-      Ticker ticker) {
+      Confirmation confirmation,
+Ticker ticker) {
+this.confirmation = confirmation;
     this.connect = connect;
     this.takeover = takeover;
     this.ticker = ticker;
@@ -152,12 +164,11 @@ public final class StandbyWatch {
               ? "its last file is of %s: check 'countersign backup seal --follow' on the device's machine"
                   .formatted(header.time())
               : "";
-      report.write(
-          Stream.of(unreachable, keptProblem, sourceProblem, overdue)
-              .filter(one -> !one.isEmpty())
-              .findFirst()
-              .orElse(""),
-          restore.listener());
+      Optional<String> problem = Stream.of(unreachable, keptProblem, sourceProblem, overdue).filter(one -> !one.isEmpty()).findFirst();
+if (problem.isEmpty() && confirmed.map(Deadline::hasPassed).orElse(true)) {
+confirm(live.ring());
+}
+report.write(problem.orElse(""), restore.listener());
       due = down ? due.or(() -> Optional.of(ticker.after(downtime))) : Optional.empty();
       if (keptProblem.isEmpty() && due.filter(Deadline::hasPassed).isPresent()) {
         return;
@@ -166,7 +177,13 @@ public final class StandbyWatch {
     }
   }
 
-  private void requireListed(Ring ring, BackupHeader header) throws IOException {
+  private void confirm(Ring ring) throws IOException, InterruptedException {
+confirmed = Optional.of(ticker.after(CONFIRM));
+confirmation.send(new ReceiptExchange(folder, ring), BackupFile.read(kept))
+.ifPresent(why -> restore.listener().progress("no coordinator took the receipt, so monitoring will call this standby stale: " + why));
+}
+
+private void requireListed(Ring ring, BackupHeader header) throws IOException {
     if (ring.revokes(header.party()) || ring.policy().custody().copy(header.copy()).isEmpty()) {
       Files.deleteIfExists(kept);
       throw new AdminException(

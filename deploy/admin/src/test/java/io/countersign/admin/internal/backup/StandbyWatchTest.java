@@ -41,7 +41,8 @@ class StandbyWatchTest {
   private final FakeRing live = new FakeRing(HotRing.MADE, HotRing.RING, ticker);
   private final List<String> records = new ArrayList<>(HotRing.RECORDS);
   private final List<String> lines = new ArrayList<>();
-  private final List<Taken> taken = new ArrayList<>();
+  private final List<Long> confirmed = new ArrayList<>();
+private final List<Taken> taken = new ArrayList<>();
   private FakeTicker.Event duringTakeover = () -> {};
   private CustodianCards cards = new CustodianCards(List.of());
 
@@ -93,7 +94,7 @@ class StandbyWatchTest {
     BackupTrust trust =
         new BackupTrust(List.of(HotRing.RING.genesis().hex()), Optional.empty(), false);
     Restore restore = new Restore(home, HotRing.RING.name(), trust, cards, List.of(), lines::add);
-    new StandbyWatch(restore, source, DOWNTIME, unused -> live, this::restore, ticker)
+    new StandbyWatch(restore, source, DOWNTIME, unused -> live, this::restore, this::confirm, ticker)
         .takeOver(/* replace= */ true);
   }
 
@@ -105,7 +106,12 @@ class StandbyWatchTest {
     return new Restore.Restored(List.of());
   }
 
-  private void watchFor(int seconds) {
+  private Optional<String> confirm(ReceiptExchange receipts, BackupFile file) {
+confirmed.add(ticker.seconds());
+return Optional.empty();
+}
+
+private void watchFor(int seconds) {
     ticker.interruptIn(seconds);
     assertThatThrownBy(this::watch).isInstanceOf(InterruptedException.class);
   }
@@ -119,6 +125,14 @@ class StandbyWatchTest {
   }
 
   @Test
+void itConfirmsEveryMinuteWhileItHasNoProblem() {
+ticker.in(70, () -> feedBad("cut"));
+ticker.in(200, () -> feed(200));
+watchFor(210);
+assertThat(confirmed).containsExactly(0L, 60L, 200L);
+}
+
+@Test
   void itTakesOverWithTheLastFileEvenIfTheSourceIsLostWithTheDevice() throws Exception {
     ticker.in(5, () -> feed(5));
     ticker.in(8, () -> assertThat(HotRing.problem(folder)).isEmpty());
