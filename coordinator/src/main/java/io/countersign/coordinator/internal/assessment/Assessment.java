@@ -72,7 +72,8 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
     facts.receipts().map(known -> new StandbyFindings(ring, known, facts.now()).find()).ifPresent(findings::addAll);
 RefreshFindings.of(ring, facts.now()).ifPresent(findings::add);
     UpgradeFindings.of(ring).ifPresent(findings::add);
-    findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));
+    findings.addAll(ExpiryFindings.ofConsoles(ring, signs.orElse(Signs.NONE), facts.now()));
+findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));
     Optional<RequesterFindings> requesters =
         shares.map(known -> new RequesterFindings(known, facts.pauses()));
     requesters.map(one -> one.find(findings)).ifPresent(findings::addAll);

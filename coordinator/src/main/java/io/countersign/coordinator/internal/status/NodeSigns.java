@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.status;
 
+import io.countersign.protocol.internal.node.ConsoleExpiry;
 import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.assessment.Wording;
@@ -26,7 +27,8 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
   Signs all() {
     List<Sign> all = new ArrayList<>();
     ring.inForce(Role.AGENTS).forEach(node -> all.add(approvers(node.name())));
-    ring.inForce(Role.HEARTBEAT)
+    ring.inForce(Role.AGENTS).forEach(node -> console(node.name()).ifPresent(all::add));
+ring.inForce(Role.HEARTBEAT)
         .forEach(
             node ->
                 all.add(heard(node.name(), GuardPolicy::sources, GuardPolicy::disarmAfterMillis)));
@@ -44,7 +46,12 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
     return new Signs(all);
   }
 
-  private Sign dated(Sign card) {
+  /** Returns a sign whose detail is the end of the certificate of a node's console. */
+private Optional<Sign> console(String node) {
+return ConsoleExpiry.read(board.latest().policyOf(ConsoleExpiry.NAME, node)).map(end -> new Sign(node + ConsoleExpiry.NAME, Sign.UP, -1, end.toString()));
+}
+
+private Sign dated(Sign card) {
     long age =
         ring.policy().delegations().trustedBy(card.name()).stream()
             .mapToLong(node -> approvers(node).millis())

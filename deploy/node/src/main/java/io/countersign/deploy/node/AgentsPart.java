@@ -1,5 +1,6 @@
 package io.countersign.deploy.node;
 
+import java.util.stream.Stream;
 import akka.actor.typed.Behavior;
 import io.countersign.agent.AgentLimits;
 import io.countersign.agent.AgentNode;
@@ -57,7 +58,7 @@ final class AgentsPart implements NodePart {
   private final ApprovalHistory history;
   private final Clock clock;
   private Optional<HeldKeysPart> heldKeys = Optional.empty();
-  private Optional<ConsolePart> console = Optional.empty();
+  private volatile Optional<ConsolePart> console = Optional.empty();
   private final KeptCardSurvey kept;
   private Optional<Sweeper> surveys = Optional.empty();
   private Validator validator = Validator.NONE;
@@ -238,7 +239,7 @@ final class AgentsPart implements NodePart {
             keys.records()),
         enrolled,
         validator,
-        kept::report,
+        () -> Stream.concat(console.flatMap(ConsolePart::report).stream(), kept.report().stream()).toList(),
         builds);
   }
 }

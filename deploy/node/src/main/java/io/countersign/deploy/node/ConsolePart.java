@@ -1,5 +1,7 @@
 package io.countersign.deploy.node;
 
+import java.util.Optional;
+import io.countersign.protocol.internal.node.ConsoleExpiry;
 import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.agent.internal.console.ConsoleHistory;
 import io.countersign.deploy.config.NodeConfig;
@@ -50,7 +52,12 @@ final class ConsolePart implements AutoCloseable {
     return cards;
   }
 
-  @Override
+  /** Returns the console's entry in the node's report. */
+Optional<String> report() {
+return console.certificateEnd().map(ConsoleExpiry::report);
+}
+
+@Override
   public void close() {
     console.close();
     sweeper.close();

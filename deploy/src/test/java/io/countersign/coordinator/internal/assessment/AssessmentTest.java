@@ -110,6 +110,13 @@ private Finding only(String cause, State state) {
   }
 
   @Test
+void theEndOfAConsolesCertificateIsAnnounced() {
+reports.signs(List.of(new Sign("agents-1/console", Sign.UP, -1, "1970-01-21T00:00:00Z"), new Sign("agents-2/console", Sign.UP, -1, "1970-01-23T00:00:00Z"), new Sign("agents-3/console", Sign.UP, -1, "1969-12-31T00:00:00Z")));
+assertThat(with("console-tls-expiring")).extracting(Finding::subject).containsExactly("console of agents-1");
+assertThat(with("console-tls-expired")).extracting(Finding::subject).containsExactly("console of agents-3");
+}
+
+@Test
 void aHotStandbyIsStaleOnceItsReceiptsStop() {
 Custody.Copy copy = CopyEntries.hot(ring, "device-1", people.enrol("spare"));
 people.take(ring, RingChange.of(ring).custody(custody -> custody.with(copy)));

@@ -1,5 +1,7 @@
 package io.countersign.deploy.console.internal;
 
+import java.util.Optional;
+import java.time.Instant;
 import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.agent.internal.console.ConsoleHistory;
 import io.countersign.agent.internal.console.KeyStoreService;
@@ -47,6 +49,8 @@ public final class NodeConsole implements AutoCloseable {
   private final KeyStoreService store;
   private final CallRate storeRate;
   private final ConsoleListener listener;
+private volatile Optional<WebCertificate> issued = Optional.empty();
+private volatile Optional<Instant> certificateEnd = Optional.empty();
 
   /**
    * Starts listening, if it can.
@@ -95,11 +99,13 @@ public final class NodeConsole implements AutoCloseable {
     listener.listen();
   }
 
-  private static WebCertificate certificate(
+  private WebCertificate certificate(
       NodeConfig config, NodeConfig.Console console, Clock clock) throws IOException {
     if (console.tls().isPresent()) {
       NodeConfig.PemFiles files = console.tls().get();
-      return WebCertificate.of(files.certificate(), files.key(), clock);
+      WebCertificate read = WebCertificate.of(files.certificate(), files.key(), clock);
+issued = Optional.of(read);
+return read;
     }
     return WebCertificate.generated(
         console.folder(), console.url().getHost(), config.tls().passphraseFile(), clock);
@@ -226,8 +232,14 @@ public final class NodeConsole implements AutoCloseable {
    */
   public void sweep() {
     store.sweep();
-    listener.listen();
-  }
+listener.listen();
+certificateEnd = issued.map(WebCertificate::notAfter);
+}
+
+/** Returns the end of the operator's certificate, as of the last sweep. A generated one renews itself. */
+public Optional<Instant> certificateEnd() {
+return certificateEnd;
+}
 
   @Override
   public void close() {
