@@ -1,5 +1,8 @@
 package io.countersign.service.internal.assessment;
 
+import io.countersign.protocol.internal.licence.Statement;
+import java.time.Instant;
+import io.countersign.protocol.internal.licence.Licence;
 import static io.countersign.coordinator.internal.assessment.Finding.State.ADVICE;
 import static io.countersign.coordinator.internal.assessment.Finding.State.NEEDS_STEP;
 
@@ -56,7 +59,8 @@ public record ServiceAssessment(
     }
     facts.certificate().flatMap(one -> certificate(facts, one)).ifPresent(warnings::add);
     facts.issuers().forEach(one -> warnings.add(issuer(facts, one)));
-    warnings.sort(Comparator.comparing(Finding::state).reversed());
+    facts.releases().forEach(one -> warnings.add(release(facts, one)));
+warnings.sort(Comparator.comparing(Finding::state).reversed());
     return new ServiceAssessment(
         obstacle,
         warnings,
@@ -191,7 +195,15 @@ public record ServiceAssessment(
         + Durations.approximate(facts.unconfirmed());
   }
 
-  private static Finding issuer(ServiceFacts facts, FetchedKeys.Failure failure) {
+  private static Finding release(ServiceFacts facts, ServiceFacts.Ending ending) {
+Statement statement = ending.statement();
+String recipient = statement instanceof Licence licence && !licence.recipient().isEmpty() ? " for " + licence.recipient() : "";
+return finding(facts, ending.over() ? FindingCause.RELEASE_EXPIRED : FindingCause.RELEASE_EXPIRES, ending.over() ? NEEDS_STEP : ADVICE,
+"a published %s %s at %s".formatted(statement instanceof Licence ? "licence" : "latest statement", ending.over() ? "expired" : "expires", Instant.ofEpochSecond(statement.until())),
+Step.byHand("sign '%s'%s again and run 'countersign release publish', or remove the product from the policy".formatted(statement.title(), recipient)));
+}
+
+private static Finding issuer(ServiceFacts facts, FetchedKeys.Failure failure) {
     String effect =
         failure
             .keptUntil()

@@ -1,5 +1,6 @@
 package io.countersign.service.internal.assessment;
 
+import io.countersign.protocol.internal.licence.Statement;
 import io.countersign.service.internal.logon.CriticalSettings;
 import io.countersign.service.internal.logon.FetchedKeys;
 import java.nio.file.Path;
@@ -32,7 +33,11 @@ public record ServiceFacts(
     StoreFacts store,
     Optional<Certificate> certificate,
     Optional<CriticalSettings.Report> dualControl,
-    List<FetchedKeys.Failure> issuers) {
+    List<FetchedKeys.Failure> issuers, List<Ending> releases) {
+
+/** A published licence or latest statement that ends soon, or is over. */
+public record Ending(Statement statement, boolean over) {}
+
 
   /**
    * @param reason why it is sealed, or what its unsealing waits for

@@ -22,7 +22,7 @@ record FactSource(
     Supplier<StoreFacts> store,
     Supplier<Optional<ServiceFacts.Certificate>> certificate,
     Supplier<CriticalSettings.Report> dualControl,
-    Supplier<List<FetchedKeys.Failure>> issuers) {
+    Supplier<List<FetchedKeys.Failure>> issuers, Supplier<List<ServiceFacts.Ending>> releases) {
 
   /**
    * @param withDualControl false to spare reading the user file
@@ -50,6 +50,6 @@ record FactSource(
         store.get(),
         certificate.get(),
         hasPolicy && withDualControl ? Optional.of(dualControl.get()) : Optional.empty(),
-        issuers.get());
+        issuers.get(), releases.get());
   }
 }

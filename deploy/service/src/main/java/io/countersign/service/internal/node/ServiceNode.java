@@ -159,7 +159,8 @@ public final class ServiceNode implements AutoCloseable {
             opener(storage, survey, audit, policy, authenticator, access),
             audit::write,
             UNSEAL_PAUSE);
-    RecordAge age = new RecordAge(System::nanoTime);
+    ReleaseSurvey releases = new ReleaseSurvey();
+RecordAge age = new RecordAge(System::nanoTime);
     Controls controls =
         new Controls(
             ring,
@@ -175,7 +176,7 @@ public final class ServiceNode implements AutoCloseable {
                 survey::facts,
                 front::certificate,
                 settings::report,
-                authenticator.issuers()::failures),
+                authenticator.issuers()::failures, releases::ending),
             attempt -> daemon(() -> unsealer.run(attempt)).start(),
             () -> survey.update(stages.findKeys().map(Unsealed::keys)));
 
@@ -192,7 +193,10 @@ public final class ServiceNode implements AutoCloseable {
     unused = timer.scheduleWithFixedDelay(ringSync::watchRevocation, 3, 3, TimeUnit.SECONDS);
     unused = timer.scheduleWithFixedDelay(ringSync::rotateDueKeys, 1, 1, TimeUnit.MINUTES);
 
-    Runnable fetchKeys =
+    Runnable readReleases = () -> releases.run(stages.findKeys().map(Unsealed::keys), policy.find(), clock.instant());
+unused = timer.scheduleWithFixedDelay(readReleases, 0, 30, TimeUnit.SECONDS);
+
+Runnable fetchKeys =
         () ->
             policy
                 .find()

@@ -1,5 +1,8 @@
 package io.countersign.service.internal.assessment;
 
+import io.countersign.protocol.internal.licence.Version;
+import io.countersign.protocol.internal.licence.Latest;
+import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.internal.assessment.Finding;
@@ -29,7 +32,9 @@ class ServiceAssessmentTest {
   private static final ServiceFacts.Stage RUNNING =
       new ServiceFacts.Stage(State.RUNNING, "", false, false);
 
-  private static ServiceAssessment of(
+  private final List<ServiceFacts.Ending> releases = new ArrayList<>();
+
+private ServiceAssessment of(
       ServiceFacts.Stage stage,
       StoreFacts store,
       int days,
@@ -49,7 +54,7 @@ class ServiceAssessmentTest {
             Optional.of(
                 new ServiceFacts.Certificate(Instant.EPOCH, Duration.ofDays(days), generated)),
             Optional.empty(),
-            List.of(issuers)));
+            List.of(issuers), releases));
   }
 
   @ParameterizedTest
@@ -67,6 +72,16 @@ class ServiceAssessmentTest {
   }
 
   @Test
+void aReleasesEndIsAnnouncedAndItsProductIsNamedOnlyToOperators() {
+Latest latest = new Latest(1, "ring", "pump", new Version("2"), "0".repeat(64), 1, 60);
+releases.addAll(List.of(new ServiceFacts.Ending(latest, false), new ServiceFacts.Ending(latest, true)));
+ServiceAssessment found = of(RUNNING, WHOLE, 999, true);
+assertThat(found.findings()).extracting(Finding::cause).containsExactly("release-expired", "release-expires");
+assertThat(found.findings().get(0).sentence()).contains("latest pump 2");
+assertThat(found.reason()).contains("expired").doesNotContain("pump");
+}
+
+@Test
   void anIssuersOutageIsAFaultOnceItsKeysAreGoneAndIsNamedOnlyToOperators() {
     ServiceAssessment found =
         of(

@@ -1,5 +1,7 @@
 package io.countersign.service.internal.link;
 
+import io.countersign.protocol.internal.licence.Statement;
+import java.util.function.IntFunction;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -98,6 +100,21 @@ class DeliveryTest {
   }
 
   @Test
+void statementsAreReportedInTheLastThirdOfTheirTerm() throws Exception {
+Latest latest = Latest.of(licence, NOW, NOW.plus(Duration.ofDays(6)));
+Licence named = vendor.licence("3", OTHER_HASH, 1, "P-1");
+publish(vendor.sign(named), "");
+publish(vendor.sign(vendor.licence("1", OTHER_HASH, 1, "P-2")), "");
+publish("", vendor.sign(latest));
+IntFunction<List<Statement>> onDay = day -> Catalogue.ending(vendor.rows, "pump", NOW.plus(Duration.ofDays(day)));
+
+assertThat(onDay.apply(3)).isEmpty();
+assertThat(onDay.apply(4)).containsExactly(latest);
+assertThat(onDay.apply(20)).containsExactly(licence, latest, named);
+assertThat(onDay.apply(30)).containsExactly(licence, latest);
+}
+
+@Test
   void everySuiteDeliversTheSameKey() {
     String key = vendor.catalogue(product, NOW).prepare(licence).key();
     for (String suite : Terminal.SUITES) {
