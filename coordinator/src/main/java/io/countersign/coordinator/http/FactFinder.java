@@ -1,8 +1,5 @@
 package io.countersign.coordinator.http;
 
-import java.time.Duration;
-import io.countersign.coordinator.internal.assessment.Cures;
-import io.countersign.coordinator.internal.assessment.Sign;
 import akka.actor.typed.ActorRef;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CustodyView;
@@ -11,12 +8,14 @@ import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts;
+import io.countersign.coordinator.internal.assessment.Cures;
 import io.countersign.coordinator.internal.assessment.DatabaseView;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.IssuerFindings;
 import io.countersign.coordinator.internal.assessment.Observed;
 import io.countersign.coordinator.internal.assessment.OpenPgpKeys;
 import io.countersign.coordinator.internal.assessment.Oversight;
+import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.ca.AuthoritySurvey;
 import io.countersign.coordinator.internal.ca.CaService;
@@ -30,6 +29,7 @@ import io.countersign.coordinator.internal.status.IssuerWatch;
 import io.countersign.coordinator.internal.status.SignWatch;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyReceipts;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -50,9 +50,9 @@ final class FactFinder {
   private static final long STORE_SECONDS = 5;
 
   /** The time that other hosts' nodes get to find a coordinator that has started. */
-private static final Duration RECONNECTING = Duration.ofSeconds(75);
+  private static final Duration RECONNECTING = Duration.ofSeconds(75);
 
-private final HttpSetup setup;
+  private final HttpSetup setup;
   private final Asker asker;
   private final TokenRoutes tokens;
   private final Callers callers;
@@ -182,8 +182,10 @@ private final HttpSetup setup;
 
   Signs signs() {
     Signs known = callers.signs(setup.ring()).with(SignWatch.get(asker.system()).signs().signs());
-return Duration.ofSeconds(asker.system().uptime()).compareTo(RECONNECTING) < 0 && !Cures.isLocal(setup.ring())
-? known.with(List.of(new Sign(setup.coordinator(), Sign.STARTING, 0, ""))) : known;
+    return Duration.ofSeconds(asker.system().uptime()).compareTo(RECONNECTING) < 0
+            && !Cures.isLocal(setup.ring())
+        ? known.with(List.of(new Sign(setup.coordinator(), Sign.STARTING, 0, "")))
+        : known;
   }
 
   CompletionStage<DatabaseView> database() {

@@ -80,9 +80,9 @@ final class Routes {
           List.of("v1", "oidc-keys"));
 
   /** A header that comes back with a challenge, so that doctor can try large packets both ways. */
-private static final String ECHO = "Countersign-Echo";
+  private static final String ECHO = "Countersign-Echo";
 
-private static final Pattern SECONDS = Pattern.compile("[0-9]{1,4}");
+  private static final Pattern SECONDS = Pattern.compile("[0-9]{1,4}");
 
   private final Ring ring;
   private final Asker asker;
@@ -270,7 +270,8 @@ private static final Pattern SECONDS = Pattern.compile("[0-9]{1,4}");
     if (isPublic(request)) {
       return complete(
           switch (segments(request).get(1)) {
-            case "challenge" -> inbox.challenge().addHeaders(request.getHeader(ECHO).stream().toList());
+            case "challenge" ->
+                inbox.challenge().addHeaders(request.getHeader(ECHO).stream().toList());
             case "oidc-keys" -> jobs.issuerKeys();
             default -> revokedServices();
           });

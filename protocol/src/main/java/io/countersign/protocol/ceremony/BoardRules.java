@@ -175,8 +175,12 @@ final class BoardRules {
           new Fault(
               "ceremony:roster",
               "",
-"the %s of %s is about roster %s, here is %s: that party, the table, or a relay shows different things to different parties"
-.formatted(next.kind().label(), next.from(), Name.printable(next.message().roster()), ours)),
+              "the %s of %s is about roster %s, here is %s: that party, the table, or a relay shows different things to different parties"
+                  .formatted(
+                      next.kind().label(),
+                      next.from(),
+                      Name.printable(next.message().roster()),
+                      ours)),
           List.of(next.text()));
     }
   }
@@ -263,13 +267,14 @@ final class BoardRules {
   }
 
   /** Requires equal hashes. The sender may have been shown other messages, so nobody is blamed. */
-private Facts same(Said next, String what, String theirs, String ours) {
+  private Facts same(Said next, String what, String theirs, String ours) {
     if (!theirs.equals(ours)) {
       throw new CeremonyException(
           new Fault(
               "ceremony:" + next.kind().label(),
               "",
-"%s has %s %s, here is %s: it lies, or another party has sent two versions".formatted(next.from(), what, Name.printable(theirs), ours)),
+              "%s has %s %s, here is %s: it lies, or another party has sent two versions"
+                  .formatted(next.from(), what, Name.printable(theirs), ours)),
           List.of(next.text()));
     }
     return facts;

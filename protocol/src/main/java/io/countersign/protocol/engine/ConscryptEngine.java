@@ -37,9 +37,9 @@ final class ConscryptEngine extends HeapEngine {
   }
 
   /** Returns false, because a refreshed share has several digits. Callers then blind the base. */
-@Override
-public boolean constantTime() {
-return false;
+  @Override
+  public boolean constantTime() {
+    return false;
   }
 
   @Override

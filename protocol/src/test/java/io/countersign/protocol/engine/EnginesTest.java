@@ -9,11 +9,13 @@ import org.junit.jupiter.api.Test;
 
 class EnginesTest {
   @Test
-void everyEngineThatUsesBigIntegerOnSecretsIsBlinded() {
-assertThat(Engines.available()).allSatisfy(engine -> assertThat(engine.constantTime()).isEqualTo(engine.name().equals("openssl")));
-}
+  void everyEngineThatUsesBigIntegerOnSecretsIsBlinded() {
+    assertThat(Engines.available())
+        .allSatisfy(
+            engine -> assertThat(engine.constantTime()).isEqualTo(engine.name().equals("openssl")));
+  }
 
-@Test
+  @Test
   void reportsAllEnginesInTheOrderOfPreference() {
     List<EngineReport> report = Engines.report();
 

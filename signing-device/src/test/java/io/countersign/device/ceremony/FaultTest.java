@@ -231,7 +231,7 @@ class FaultTest {
     run.run();
 
     assertThat(run.stopped().orElseThrow().check()).isEqualTo("ceremony:holds");
-assertThat(run.stopped().orElseThrow().who()).isEmpty();
+    assertThat(run.stopped().orElseThrow().who()).isEmpty();
     assertThat(run.seats.values()).allMatch(seat -> seat.installed().isEmpty());
   }
 

@@ -44,7 +44,7 @@ class HostileTableTest {
     run.run();
 
     assertThat(run.seat("amber").objection().orElseThrow().check()).isEqualTo("ceremony:roster");
-assertThat(run.seat("amber").objection().orElseThrow().who()).isEmpty();
+    assertThat(run.seat("amber").objection().orElseThrow().who()).isEmpty();
     assertThat(run.seats.values()).allMatch(seat -> seat.installed().isEmpty());
     assertThat(run.seats.values())
         .noneMatch(seat -> seat.said().stream().anyMatch(text -> isOf(Kind.REVEAL, text)));

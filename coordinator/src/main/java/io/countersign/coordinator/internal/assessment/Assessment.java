@@ -69,15 +69,18 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
         .map(known -> RenewalFindings.of(ring, known, facts.now()))
         .ifPresent(findings::addAll);
 
-    facts.receipts().map(known -> new StandbyFindings(ring, known, facts.now()).find()).ifPresent(findings::addAll);
-RefreshFindings.of(ring, facts.now()).ifPresent(findings::add);
+    facts
+        .receipts()
+        .map(known -> new StandbyFindings(ring, known, facts.now()).find())
+        .ifPresent(findings::addAll);
+    RefreshFindings.of(ring, facts.now()).ifPresent(findings::add);
     UpgradeFindings.of(ring).ifPresent(findings::add);
     findings.addAll(ExpiryFindings.ofConsoles(ring, signs.orElse(Signs.NONE), facts.now()));
-findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));
+    findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));
     Optional<RequesterFindings> requesters =
         shares.map(known -> new RequesterFindings(known, facts.pauses()));
     requesters.map(one -> one.find(findings)).ifPresent(findings::addAll);
-signs.ifPresent(known -> StartFindings.explain(findings, known, parties));
+    signs.ifPresent(known -> StartFindings.explain(findings, known, parties));
     return new Assessment(
         requesters.map(RequesterFindings::margins).orElse(List.of()), findings, parties);
   }
@@ -96,20 +99,22 @@ signs.ifPresent(known -> StartFindings.explain(findings, known, parties));
 
   /** Returns this assessment with findings from facts that only the caller can reach. */
   public Assessment with(List<Finding> more) {
-    Stream<Finding> kept = findings.stream().filter(one -> more.stream().noneMatch(local -> explains(local, one)));
+    Stream<Finding> kept =
+        findings.stream().filter(one -> more.stream().noneMatch(local -> explains(local, one)));
     return new Assessment(margins, Stream.concat(kept, more.stream()).toList(), parties);
   }
 
   /** Returns true if a finding of this machine says more than the ring's about the same fault. */
-private static boolean explains(Finding local, Finding remote) {
-return local.state().isFault() && local.subject().equals(remote.subject())
-&& ((local.has(FindingCause.NODE_ROLLED_BACK) && remote.state() != Finding.State.LOST)
-|| remote.has(FindingCause.DEVICE_PAUSED)
-|| remote.has(FindingCause.STANDBY_STALE)
-|| remote.knownCause().filter(FindingCause::isServiceState).isPresent());
-}
+  private static boolean explains(Finding local, Finding remote) {
+    return local.state().isFault()
+        && local.subject().equals(remote.subject())
+        && ((local.has(FindingCause.NODE_ROLLED_BACK) && remote.state() != Finding.State.LOST)
+            || remote.has(FindingCause.DEVICE_PAUSED)
+            || remote.has(FindingCause.STANDBY_STALE)
+            || remote.knownCause().filter(FindingCause::isServiceState).isPresent());
+  }
 
-/** Returns true if everything is known to work. */
+  /** Returns true if everything is known to work. */
   public boolean isGood() {
     return findings.stream().allMatch(one -> one.state() == Finding.State.ADVICE);
   }

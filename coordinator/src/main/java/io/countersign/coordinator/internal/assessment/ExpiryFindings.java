@@ -1,10 +1,10 @@
 package io.countersign.coordinator.internal.assessment;
 
-import io.countersign.protocol.internal.node.ConsoleExpiry;
-import io.countersign.protocol.evidence.Role;
 import io.countersign.coordinator.TokenView;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.ConsoleExpiry;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -26,9 +26,9 @@ public final class ExpiryFindings {
   private static final Duration TOKENS_AHEAD = Duration.ofDays(14);
 
   /** Automatic issuers renew about 30 days before the end. */
-private static final Duration CONSOLES_AHEAD = Duration.ofDays(21);
+  private static final Duration CONSOLES_AHEAD = Duration.ofDays(21);
 
-private ExpiryFindings() {}
+  private ExpiryFindings() {}
 
   /** Judges by the record alone. Revoked names are left out. */
   public static List<Finding> of(Ring ring, Instant now) {
@@ -108,22 +108,30 @@ private ExpiryFindings() {}
   }
 
   static List<Finding> ofConsoles(Ring ring, Signs signs, Instant now) {
-List<Finding> found = new ArrayList<>();
-for (Ring.Party node : ring.inForce(Role.AGENTS)) {
-signs.of(node.name() + ConsoleExpiry.NAME).flatMap(sign -> ConsoleExpiry.read(sign.detail()))
-.filter(end -> end.isBefore(now.plus(CONSOLES_AHEAD))).ifPresent(end -> found.add(ofConsole(node.name(), end, now)));
-}
-return found;
-}
+    List<Finding> found = new ArrayList<>();
+    for (Ring.Party node : ring.inForce(Role.AGENTS)) {
+      signs
+          .of(node.name() + ConsoleExpiry.NAME)
+          .flatMap(sign -> ConsoleExpiry.read(sign.detail()))
+          .filter(end -> end.isBefore(now.plus(CONSOLES_AHEAD)))
+          .ifPresent(end -> found.add(ofConsole(node.name(), end, now)));
+    }
+    return found;
+  }
 
-private static Finding ofConsole(String node, Instant end, Instant now) {
-boolean over = end.isBefore(now);
-return Finding.of(over ? FindingCause.CONSOLE_TLS_EXPIRED : FindingCause.CONSOLE_TLS_EXPIRING, "console of " + node, over ? State.NEEDS_STEP : State.ADVICE,
-"its TLS certificate %s at %s".formatted(over ? "expired" : "expires", end),
-Step.byHand("renew the certificate that the block console of node.conf names; the node reads it again by itself").at(node));
-}
+  private static Finding ofConsole(String node, Instant end, Instant now) {
+    boolean over = end.isBefore(now);
+    return Finding.of(
+        over ? FindingCause.CONSOLE_TLS_EXPIRED : FindingCause.CONSOLE_TLS_EXPIRING,
+        "console of " + node,
+        over ? State.NEEDS_STEP : State.ADVICE,
+        "its TLS certificate %s at %s".formatted(over ? "expired" : "expires", end),
+        Step.byHand(
+                "renew the certificate that the block console of node.conf names; the node reads it again by itself")
+            .at(node));
+  }
 
-static List<Finding> ofTokens(List<TokenView> tokens, Instant now) {
+  static List<Finding> ofTokens(List<TokenView> tokens, Instant now) {
     return tokens.stream()
         .filter(token -> token.until() < now.plus(TOKENS_AHEAD).getEpochSecond())
         .map(

@@ -51,7 +51,10 @@ public record Facts(
   /** Returns the state of each listed copy, by its receipts too. */
   public List<CopyState> copies() {
     CopyReceipts known = receipts.orElse(CopyReceipts.NONE);
-    return CopyState.all(ring).stream().map(copy -> known.judge(ring, copy)).map(new StandbyFindings(ring, known, now)::judge).toList();
+    return CopyState.all(ring).stream()
+        .map(copy -> known.judge(ring, copy))
+        .map(new StandbyFindings(ring, known, now)::judge)
+        .toList();
   }
 
   /**

@@ -16,9 +16,9 @@ public record Sign(String name, String state, long millis, String detail) {
   public static final String UNKNOWN = "unknown";
 
   /** A coordinator to which the other nodes may not have connected yet. */
-public static final String STARTING = "starting";
+  public static final String STARTING = "starting";
 
-/** A source or satellite that only some of its devices hear. */
+  /** A source or satellite that only some of its devices hear. */
   public static final String UNHEARD = "unheard";
 
   /** A party that is not polled, such as a person. The age is that of its last call. */

@@ -1,25 +1,31 @@
 package io.countersign.coordinator.internal.assessment;
 
-import java.util.List;
 import io.countersign.coordinator.internal.assessment.Finding.State;
+import java.util.List;
+
 /** Withholds repairs for the nodes that a newly started coordinator has not heard yet. */
 final class StartFindings {
-private StartFindings() {}
+  private StartFindings() {}
 
-static void explain(List<Finding> findings, Signs signs, List<PartyState> parties) {
-if (signs.signs().stream().anyMatch(one -> one.is(Sign.STARTING))) {
-findings.replaceAll(one -> isUnheard(one, parties) ? awaited(one) : one);
-}
-}
+  static void explain(List<Finding> findings, Signs signs, List<PartyState> parties) {
+    if (signs.signs().stream().anyMatch(one -> one.is(Sign.STARTING))) {
+      findings.replaceAll(one -> isUnheard(one, parties) ? awaited(one) : one);
+    }
+  }
 
-private static boolean isUnheard(Finding finding, List<PartyState> parties) {
-return (finding.has(FindingCause.DEVICE_DOWN) || finding.has(FindingCause.APPROVERS_DOWN))
-&& parties.stream().anyMatch(party -> party.millis() < 0 && finding.subject().endsWith(" " + party.name()));
-}
+  private static boolean isUnheard(Finding finding, List<PartyState> parties) {
+    return (finding.has(FindingCause.DEVICE_DOWN) || finding.has(FindingCause.APPROVERS_DOWN))
+        && parties.stream()
+            .anyMatch(
+                party -> party.evidenceMillis() < 0 && finding.subject().endsWith(" " + party.name()));
+  }
 
-private static Finding awaited(Finding silent) {
-return new Finding(silent.cause(), silent.subject(), State.UNKNOWN,
-"does not answer yet, and the coordinator has only just started",
-List.of(Step.byHand("wait a minute, and ask again")));
-}
+  private static Finding awaited(Finding silent) {
+    return new Finding(
+        silent.cause(),
+        silent.subject(),
+        State.UNKNOWN,
+        "does not answer yet, and the coordinator has only just started",
+        List.of(Step.byHand("wait a minute, and ask again")));
+  }
 }

@@ -10,17 +10,17 @@ public final class Wording {
 
   private Wording() {}
 
-/** Returns a node's role and name, as the subject of a finding. */
-public static String subject(Ring.Party party) {
-String kind =
+  /** Returns a node's role and name, as the subject of a finding. */
+  public static String subject(Ring.Party party) {
+    String kind =
         switch (party.role()) {
           case HEARTBEAT -> "heartbeat source";
           case AGENTS -> "approvers' node";
           case SERVICE -> "crypto service";
           default -> party.role().label();
         };
-return kind + " " + party.name();
-}
+    return kind + " " + party.name();
+  }
 
   /** Returns {@code key a} or {@code keys a, b}. */
   static String of(String noun, Collection<String> names) {

@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.request;
 
-import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.event.RequestState;
+import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.survival.AcceptedLoss;
 import io.countersign.coordinator.internal.survival.CardUses;
 import io.countersign.coordinator.internal.survival.Proposers;
@@ -38,13 +38,13 @@ import java.util.stream.Stream;
  */
 public final class SurvivalGate {
   private final Ring ring;
-private final Health health;
+  private final Health health;
   private final List<String> accepted;
   private final List<Risk> risks;
 
   SurvivalGate(RequestState stored, QuorumView view, StepContext context) {
     this.ring = view.ring();
-this.health = context.health();
+    this.health = context.health();
     this.accepted = AcceptedLoss.of(stored.resolved().request());
     this.risks =
         proposed(stored, ring).stream()
@@ -87,7 +87,8 @@ this.health = context.health();
             approvers.contains(card.name())
                 || card.serial().equals(stored.resolved().signed().jws().keyId())
                 || context.cards().prove(card.name(), after.record(), requested)
-                || (context.health().canAsk(card.name(), card.node()) && !context.health().decidesManually(card.name(), card.node()));
+                || (context.health().canAsk(card.name(), card.node())
+                    && !context.health().decidesManually(card.name(), card.node()));
     return Signs.of(ring, context.health(), after)
         .with(name -> ring.agent(name).filter(proved).isPresent(), Signs.Sign.SHOWN);
   }
@@ -150,10 +151,11 @@ this.health = context.health();
   }
 
   private boolean decidesInPerson(String name) {
-return ring.policy().kind(name) == AgentKind.PERSON || ring.agent(name).filter(card -> health.decidesManually(name, card.node())).isPresent();
-}
+    return ring.policy().kind(name) == AgentKind.PERSON
+        || ring.agent(name).filter(card -> health.decidesManually(name, card.node())).isPresent();
+  }
 
-/** Returns whose proof is missing and how it is given, or empty if the record may be signed. */
+  /** Returns whose proof is missing and how it is given, or empty if the record may be signed. */
   Optional<String> whyHeld() {
     if (risks.isEmpty()) {
       return Optional.empty();
@@ -164,8 +166,7 @@ return ring.policy().kind(name) == AgentKind.PERSON || ring.agent(name).filter(c
           "key %s %s be lost for good: %s"
               .formatted(risk.key(), risk.certain() ? "would" : "could", risk.why()));
     }
-    List<String> people =
-        cards().stream().filter(this::decidesInPerson).toList();
+    List<String> people = cards().stream().filter(this::decidesInPerson).toList();
     if (!people.isEmpty()) {
       parts.add(
           "a person gives proof by approving, by running 'countersign inbox --card CARD', or by opening the console's inbox");

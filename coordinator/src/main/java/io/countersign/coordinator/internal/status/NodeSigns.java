@@ -1,6 +1,5 @@
 package io.countersign.coordinator.internal.status;
 
-import io.countersign.protocol.internal.node.ConsoleExpiry;
 import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.assessment.Wording;
@@ -10,6 +9,7 @@ import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.ConsoleExpiry;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -28,7 +28,7 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
     List<Sign> all = new ArrayList<>();
     ring.inForce(Role.AGENTS).forEach(node -> all.add(approvers(node.name())));
     ring.inForce(Role.AGENTS).forEach(node -> console(node.name()).ifPresent(all::add));
-ring.inForce(Role.HEARTBEAT)
+    ring.inForce(Role.HEARTBEAT)
         .forEach(
             node ->
                 all.add(heard(node.name(), GuardPolicy::sources, GuardPolicy::disarmAfterMillis)));
@@ -47,11 +47,12 @@ ring.inForce(Role.HEARTBEAT)
   }
 
   /** Returns a sign whose detail is the end of the certificate of a node's console. */
-private Optional<Sign> console(String node) {
-return ConsoleExpiry.read(board.latest().policyOf(ConsoleExpiry.NAME, node)).map(end -> new Sign(node + ConsoleExpiry.NAME, Sign.UP, -1, end.toString()));
-}
+  private Optional<Sign> console(String node) {
+    return ConsoleExpiry.read(board.latest().policyOf(ConsoleExpiry.NAME, node))
+        .map(end -> new Sign(node + ConsoleExpiry.NAME, Sign.UP, -1, end.toString()));
+  }
 
-private Sign dated(Sign card) {
+  private Sign dated(Sign card) {
     long age =
         ring.policy().delegations().trustedBy(card.name()).stream()
             .mapToLong(node -> approvers(node).millis())

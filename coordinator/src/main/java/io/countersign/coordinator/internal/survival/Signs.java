@@ -1,6 +1,5 @@
 package io.countersign.coordinator.internal.survival;
 
-import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.health.Health;
@@ -12,6 +11,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.wire.AgentProtocol;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.util.HashMap;
 import java.util.List;
@@ -98,7 +98,9 @@ public record Signs(Map<String, Report> devices, LocksView locks, Function<Strin
     for (StatusView.AgentView agent : status.agents()) {
       if (agent.state().equals(LOST)) {
         cards.put(agent.name(), Sign.GONE);
-      } else if (!agent.node().isEmpty() && agent.state().equals("up") && !agent.policy().equals(AgentProtocol.AgentState.ASK)) {
+      } else if (!agent.node().isEmpty()
+          && agent.state().equals("up")
+          && !agent.policy().equals(AgentProtocol.AgentState.ASK)) {
         cards.put(agent.name(), Sign.SHOWN);
       }
     }

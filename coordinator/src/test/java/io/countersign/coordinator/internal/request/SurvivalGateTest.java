@@ -82,25 +82,31 @@ class SurvivalGateTest {
   }
 
   @Test
-void aNodeThatOnlyListsACardAsAskedInPersonDoesNotProveIt() {
-people.upgrade(ring);
-RequestBench bench = submit(ask(change().revoke("device-1"), ""), Mishap.NONE);
-List<Ring.Agent> cards = ring.agentsOf("device-3");
-String node = cards.get(0).node();
-List<String> asked = cards.stream().map(card -> card.name() + " ask").toList();
-bench.nodeHealth.put(node, new Health.Node(true, bench.now, bench.now, new AgentProtocol.AgentState(2, node, asked, ring.sequence(), 1)));
-bench.agree(1);
-bench.agree(2);
+  void aNodeThatOnlyListsACardAsAskedInPersonDoesNotProveIt() {
+    people.upgrade(ring);
+    RequestBench bench = submit(ask(change().revoke("device-1"), ""), Mishap.NONE);
+    List<Ring.Agent> cards = ring.agentsOf("device-3");
+    String node = cards.get(0).node();
+    List<String> asked = cards.stream().map(card -> card.name() + " ask").toList();
+    bench.nodeHealth.put(
+        node,
+        new Health.Node(
+            true,
+            bench.now,
+            bench.now,
+            new AgentProtocol.AgentState(2, node, asked, ring.sequence(), 1)));
+    bench.agree(1);
+    bench.agree(2);
 
-assertThat(bench.attempts()).isZero();
-assertThat(missing(bench)).contains(cards.get(0).name(), "countersign inbox --card");
+    assertThat(bench.attempts()).isZero();
+    assertThat(missing(bench)).contains(cards.get(0).name(), "countersign inbox --card");
 
-cards.forEach(card -> bench.cards.called(card.name(), bench.now));
-bench.tick(Duration.ZERO);
-assertThat(bench.attempts()).isOne();
-}
+    cards.forEach(card -> bench.cards.called(card.name(), bench.now));
+    bench.tick(Duration.ZERO);
+    assertThat(bench.attempts()).isOne();
+  }
 
-@Test
+  @Test
   void theLeaversApprovalProvesNothingAndTheRequestSaysWhoseDoes() {
     staff("shared");
     RequestBench bench = submit(ask(change().revoke("bo"), ""), Mishap.NONE, "ada", "bo");

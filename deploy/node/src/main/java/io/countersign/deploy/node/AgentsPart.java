@@ -1,6 +1,5 @@
 package io.countersign.deploy.node;
 
-import java.util.stream.Stream;
 import akka.actor.typed.Behavior;
 import io.countersign.agent.AgentLimits;
 import io.countersign.agent.AgentNode;
@@ -42,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -239,7 +239,9 @@ final class AgentsPart implements NodePart {
             keys.records()),
         enrolled,
         validator,
-        () -> Stream.concat(console.flatMap(ConsolePart::report).stream(), kept.report().stream()).toList(),
+        () ->
+            Stream.concat(console.flatMap(ConsolePart::report).stream(), kept.report().stream())
+                .toList(),
         builds);
   }
 }

@@ -1,18 +1,18 @@
 package io.countersign.deploy.node;
 
-import java.util.Optional;
-import io.countersign.protocol.internal.node.ConsoleExpiry;
 import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.agent.internal.console.ConsoleHistory;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.console.internal.NodeConsole;
+import io.countersign.protocol.internal.node.ConsoleExpiry;
 import io.countersign.protocol.internal.node.KeptCard;
 import io.countersign.protocol.log.NodeLog;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** The web console of an approvers' node, with the timer that erases revoked people's keys. */
 final class ConsolePart implements AutoCloseable {
@@ -53,11 +53,11 @@ final class ConsolePart implements AutoCloseable {
   }
 
   /** Returns the console's entry in the node's report. */
-Optional<String> report() {
-return console.certificateEnd().map(ConsoleExpiry::report);
-}
+  Optional<String> report() {
+    return console.certificateEnd().map(ConsoleExpiry::report);
+  }
 
-@Override
+  @Override
   public void close() {
     console.close();
     sweeper.close();

@@ -1,10 +1,5 @@
 package io.countersign.coordinator.internal.assessment;
 
-import java.util.Optional;
-import java.time.Instant;
-import io.countersign.protocol.internal.backup.CopyState;
-import io.countersign.protocol.internal.backup.CopyReceipt;
-import io.countersign.protocol.internal.backup.CopyReceipts;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -23,6 +18,9 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.access.UnlockHint;
 import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.internal.backup.CopyReceipt;
+import io.countersign.protocol.internal.backup.CopyReceipts;
+import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.internal.node.DeviceCondition;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
@@ -31,7 +29,9 @@ import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.LockState;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -66,10 +66,10 @@ class AssessmentTest {
   }
 
   private List<Finding> with(String cause) {
-return assessment().findings().stream().filter(one -> one.cause().equals(cause)).toList();
-}
+    return assessment().findings().stream().filter(one -> one.cause().equals(cause)).toList();
+  }
 
-private Finding only(String cause, State state) {
+  private Finding only(String cause, State state) {
     List<Finding> found = assessment().findings();
     assertThat(found).extracting(Finding::cause).containsExactly(cause);
     assertThat(found.get(0).state()).isEqualTo(state);
@@ -110,44 +110,68 @@ private Finding only(String cause, State state) {
   }
 
   @Test
-void theEndOfAConsolesCertificateIsAnnounced() {
-reports.signs(List.of(new Sign("agents-1/console", Sign.UP, -1, "1970-01-21T00:00:00Z"), new Sign("agents-2/console", Sign.UP, -1, "1970-01-23T00:00:00Z"), new Sign("agents-3/console", Sign.UP, -1, "1969-12-31T00:00:00Z")));
-assertThat(with("console-tls-expiring")).extracting(Finding::subject).containsExactly("console of agents-1");
-assertThat(with("console-tls-expired")).extracting(Finding::subject).containsExactly("console of agents-3");
-}
+  void theEndOfAConsolesCertificateIsAnnounced() {
+    reports.signs(
+        List.of(
+            new Sign("agents-1/console", Sign.UP, -1, "1970-01-21T00:00:00Z"),
+            new Sign("agents-2/console", Sign.UP, -1, "1970-01-23T00:00:00Z"),
+            new Sign("agents-3/console", Sign.UP, -1, "1969-12-31T00:00:00Z")));
+    assertThat(with("console-tls-expiring"))
+        .extracting(Finding::subject)
+        .containsExactly("console of agents-1");
+    assertThat(with("console-tls-expired"))
+        .extracting(Finding::subject)
+        .containsExactly("console of agents-3");
+  }
 
-@Test
-void aHotStandbyIsStaleOnceItsReceiptsStop() {
-Custody.Copy copy = CopyEntries.hot(ring, "device-1", people.enrol("spare"));
-people.take(ring, RingChange.of(ring).custody(custody -> custody.with(copy)));
-String receipt = CopyReceipt.sign(ring, copy.id(), "file", TestRing.REQUESTER, MADE.identity(TestRing.REQUESTER), Instant.EPOCH);
-CopyReceipts receipts = CopyReceipts.NONE.with(ring, List.of(receipt));
-Facts late = new Facts(ring, Instant.ofEpochSecond(301), Optional.empty(), List.of()).with(receipts);
+  @Test
+  void aHotStandbyIsStaleOnceItsReceiptsStop() {
+    Custody.Copy copy = CopyEntries.hot(ring, "device-1", people.enrol("spare"));
+    people.take(ring, RingChange.of(ring).custody(custody -> custody.with(copy)));
+    String receipt =
+        CopyReceipt.sign(
+            ring,
+            copy.id(),
+            "file",
+            TestRing.REQUESTER,
+            MADE.identity(TestRing.REQUESTER),
+            Instant.EPOCH);
+    CopyReceipts receipts = CopyReceipts.NONE.with(ring, List.of(receipt));
+    Facts late =
+        new Facts(ring, Instant.ofEpochSecond(301), Optional.empty(), List.of()).with(receipts);
 
-assertThat(new StandbyFindings(ring, CopyReceipts.NONE, Instant.EPOCH).find()).extracting(Finding::state).containsExactly(State.ADVICE);
-assertThat(new StandbyFindings(ring, receipts, Instant.ofEpochSecond(300)).find()).isEmpty();
-assertThat(Assessment.of(late).findings()).anyMatch(one -> one.has(FindingCause.STANDBY_STALE) && one.state().isFault());
-assertThat(late.copies()).extracting(CopyState::restorable).containsExactly(false);
-}
+    assertThat(new StandbyFindings(ring, CopyReceipts.NONE, Instant.EPOCH).find())
+        .extracting(Finding::state)
+        .containsExactly(State.ADVICE);
+    assertThat(new StandbyFindings(ring, receipts, Instant.ofEpochSecond(300)).find()).isEmpty();
+    assertThat(Assessment.of(late).findings())
+        .anyMatch(one -> one.has(FindingCause.STANDBY_STALE) && one.state().isFault());
+    assertThat(late.copies()).extracting(CopyState::restorable).containsExactly(false);
+  }
 
-@Test
-void aCoordinatorThatHasJustStartedSuggestsNoRepair() {
-reports.state("down", "device-1").signs(List.of());
-assertThat(commands(with("device-down").get(0))).isNotEmpty();
+  @Test
+  void aCoordinatorThatHasJustStartedSuggestsNoRepair() {
+    reports.state("down", "device-1").signs(List.of());
+    assertThat(commands(with("device-down").get(0))).isNotEmpty();
 
-reports.signs(List.of(new Sign("hub", Sign.STARTING, 0, "")));
-assertThat(commands(with("device-down").get(0))).isEmpty();
-assertThat(with("device-down").get(0).state()).isEqualTo(State.UNKNOWN);
-}
+    reports.signs(List.of(new Sign("hub", Sign.STARTING, 0, "")));
+    assertThat(commands(with("device-down").get(0))).isEmpty();
+    assertThat(with("device-down").get(0).state()).isEqualTo(State.UNKNOWN);
+  }
 
-@Test
-void aRollbackOnThisMachineReplacesTheAdviceToStart() {
-reports.state("down", "device-1");
-Finding halted = Finding.of(FindingCause.NODE_ROLLED_BACK, Wording.subject(ring.party("device-1").orElseThrow()), State.NEEDS_STEP, "has halted");
-assertThat(assessment().with(List.of(halted)).findings()).containsExactly(halted);
-}
+  @Test
+  void aRollbackOnThisMachineReplacesTheAdviceToStart() {
+    reports.state("down", "device-1");
+    Finding halted =
+        Finding.of(
+            FindingCause.NODE_ROLLED_BACK,
+            Wording.subject(ring.party("device-1").orElseThrow()),
+            State.NEEDS_STEP,
+            "has halted");
+    assertThat(assessment().with(List.of(halted)).findings()).containsExactly(halted);
+  }
 
-@Test
+  @Test
   void aHealthyRingHasNoFinding() {
     lock(Custody.Storage.REQUEST);
     assertThat(assessment().findings()).isEmpty();

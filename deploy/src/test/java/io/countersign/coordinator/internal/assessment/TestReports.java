@@ -126,7 +126,20 @@ final class TestReports {
             .map(one -> new StatusView.AlarmView(one.label(), "notice", 1))
             .toList();
     return new StatusView.DeviceView(
-        name, state, "", shares, "", true, 0, "", 0, 0, 0, state.equals("down") ? -1 : 0, List.of(), alarms);
+        name,
+        state,
+        "",
+        shares,
+        "",
+        true,
+        0,
+        "",
+        0,
+        0,
+        0,
+        state.equals("down") ? -1 : 0,
+        List.of(),
+        alarms);
   }
 
   private StatusView.AgentView agent(Ring.Agent agent) {

@@ -72,7 +72,8 @@ public final class CopyReceipts {
   }
 
   /**
-   * Returns true if no receipt confirms the backup's file. A hot standby is judged by the age of its receipts instead.
+   * Returns true if no receipt confirms the backup's file. A hot standby is judged by the age of
+   * its receipts instead.
    */
   public boolean lacks(CopyState copy) {
     return !copy.kind().equals(Custody.Copy.HOT_STANDBY)
@@ -83,7 +84,10 @@ public final class CopyReceipts {
             .isEmpty();
   }
 
-  /** Returns the time at which a renewing backup's or hot standby's file was last confirmed, whatever it holds. */
+  /**
+   * Returns the time at which a renewing backup's or hot standby's file was last confirmed,
+   * whatever it holds.
+   */
   public Optional<Instant> lastRenewed(Custody.Copy copy) {
     return latest(copy, "");
   }

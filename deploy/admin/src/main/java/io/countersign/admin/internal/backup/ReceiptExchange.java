@@ -1,6 +1,5 @@
 package io.countersign.admin.internal.backup;
 
-import io.countersign.protocol.internal.text.Causes;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
@@ -28,6 +27,7 @@ import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyReceipt;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.record.RingSites;
+import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
@@ -143,16 +143,23 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
   }
 
   /** Tells a coordinator that a hot standby could take over with this file. Returns any failure. */
-Optional<String> confirmStandby(BackupFile file) throws InterruptedException {
-try (NodeKeys keys = NodeKeys.openCached(folder.clientConfig(), Clock.systemUTC())) {
-String receipt = CopyReceipt.sign(ring, file.header().copy(), file.fingerprint(), requester().party(), keys.identity(), Instant.now());
-return send(List.of(receipt), coordinators());
-} catch (ConfigException | IOException e) {
-return Optional.of(Causes.of(e));
-}
-}
+  Optional<String> confirmStandby(BackupFile file) throws InterruptedException {
+    try (NodeKeys keys = NodeKeys.openCached(folder.clientConfig(), Clock.systemUTC())) {
+      String receipt =
+          CopyReceipt.sign(
+              ring,
+              file.header().copy(),
+              file.fingerprint(),
+              requester().party(),
+              keys.identity(),
+              Instant.now());
+      return send(List.of(receipt), coordinators());
+    } catch (ConfigException | IOException e) {
+      return Optional.of(Causes.of(e));
+    }
+  }
 
-private String tagged(BackupFile file) {
+  private String tagged(BackupFile file) {
     Custody.Copy copy = ring.policy().custody().copy(file.header().copy()).orElseThrow();
     return file.fingerprint() + CopyEntries.contentTag(KnownRing.sealedAt(file), copy);
   }

@@ -38,12 +38,12 @@ public final class StandbyWatch {
 
   private static final Duration CONFIRM = Duration.ofMinutes(1);
 
-/** The delivery of a receipt for the kept file, which returns any failure. */
-interface Confirmation {
-Optional<String> send(ReceiptExchange receipts, BackupFile file) throws InterruptedException;
-}
+  /** The delivery of a receipt for the kept file, which returns any failure. */
+  interface Confirmation {
+    Optional<String> send(ReceiptExchange receipts, BackupFile file) throws InterruptedException;
+  }
 
-/** The restore of the device from a file. */
+  /** The restore of the device from a file. */
   interface Takeover {
     Restore.Result from(Path file, boolean replace) throws IOException, InterruptedException;
   }
@@ -51,7 +51,7 @@ Optional<String> send(ReceiptExchange receipts, BackupFile file) throws Interrup
   private final Restore restore;
   private final Function<RingFolder, LiveRing> connect;
   private final Takeover takeover;
-private final Confirmation confirmation;
+  private final Confirmation confirmation;
   private final Ticker ticker;
   private final RingFolder folder;
   private final Path source;
@@ -61,7 +61,7 @@ private final Confirmation confirmation;
   private List<Long> seen = List.of();
   private Optional<Deadline> retry = Optional.empty();
   private Optional<Deadline> confirmed = Optional.empty();
-private String sourceProblem = "";
+  private String sourceProblem = "";
   private String keptProblem = "";
 
   /**
@@ -75,7 +75,7 @@ private String sourceProblem = "";
         folder -> LiveRing.of(Session.uncached(folder, Listener.SILENT)),
         (file, replace) -> restore.parties(List.of(file), replace),
         ReceiptExchange::confirmStandby,
-Ticker.SYSTEM);
+        Ticker.SYSTEM);
   }
 
   StandbyWatch(
@@ -85,8 +85,8 @@ Ticker.SYSTEM);
       Function<RingFolder, LiveRing> connect,
       Takeover takeover,
       Confirmation confirmation,
-Ticker ticker) {
-this.confirmation = confirmation;
+      Ticker ticker) {
+    this.confirmation = confirmation;
     this.connect = connect;
     this.takeover = takeover;
     this.ticker = ticker;
@@ -164,11 +164,14 @@ this.confirmation = confirmation;
               ? "its last file is of %s: check 'countersign backup seal --follow' on the device's machine"
                   .formatted(header.time())
               : "";
-      Optional<String> problem = Stream.of(unreachable, keptProblem, sourceProblem, overdue).filter(one -> !one.isEmpty()).findFirst();
-if (problem.isEmpty() && confirmed.map(Deadline::hasPassed).orElse(true)) {
-confirm(live.ring());
-}
-report.write(problem.orElse(""), restore.listener());
+      Optional<String> problem =
+          Stream.of(unreachable, keptProblem, sourceProblem, overdue)
+              .filter(one -> !one.isEmpty())
+              .findFirst();
+      if (problem.isEmpty() && confirmed.map(Deadline::hasPassed).orElse(true)) {
+        confirm(live.ring());
+      }
+      report.write(problem.orElse(""), restore.listener());
       due = down ? due.or(() -> Optional.of(ticker.after(downtime))) : Optional.empty();
       if (keptProblem.isEmpty() && due.filter(Deadline::hasPassed).isPresent()) {
         return;
@@ -178,12 +181,19 @@ report.write(problem.orElse(""), restore.listener());
   }
 
   private void confirm(Ring ring) throws IOException, InterruptedException {
-confirmed = Optional.of(ticker.after(CONFIRM));
-confirmation.send(new ReceiptExchange(folder, ring), BackupFile.read(kept))
-.ifPresent(why -> restore.listener().progress("no coordinator took the receipt, so monitoring will call this standby stale: " + why));
-}
+    confirmed = Optional.of(ticker.after(CONFIRM));
+    confirmation
+        .send(new ReceiptExchange(folder, ring), BackupFile.read(kept))
+        .ifPresent(
+            why ->
+                restore
+                    .listener()
+                    .progress(
+                        "no coordinator took the receipt, so monitoring will call this standby stale: "
+                            + why));
+  }
 
-private void requireListed(Ring ring, BackupHeader header) throws IOException {
+  private void requireListed(Ring ring, BackupHeader header) throws IOException {
     if (ring.revokes(header.party()) || ring.policy().custody().copy(header.copy()).isEmpty()) {
       Files.deleteIfExists(kept);
       throw new AdminException(

@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The findings that only this machine can make: of its rolled-back nodes, paused devices, renewing backups, hot
- * standbys and crypto services.
+ * The findings that only this machine can make: of its rolled-back nodes, paused devices, renewing
+ * backups, hot standbys and crypto services.
  */
 public final class LocalFindings {
   private LocalFindings() {}
@@ -26,10 +26,11 @@ public final class LocalFindings {
     List<Finding> found = new ArrayList<>(ServiceHealth.findings(folder));
     found.addAll(SitePause.findings(folder));
     for (Finding halted : RolledBackNodes.of(folder)) {
-found.removeIf(one -> one.has(FindingCause.SERVICE_DOWN) && one.subject().equals(halted.subject()));
-found.add(halted);
-}
-Renewal.finding(folder).ifPresent(found::add);
+      found.removeIf(
+          one -> one.has(FindingCause.SERVICE_DOWN) && one.subject().equals(halted.subject()));
+      found.add(halted);
+    }
+    Renewal.finding(folder).ifPresent(found::add);
     try {
       for (CopyState copy : StandbyReport.failing(folder)) {
         String subject = "hot standby of " + copy.party();

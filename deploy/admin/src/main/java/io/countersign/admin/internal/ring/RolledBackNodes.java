@@ -1,89 +1,103 @@
 package io.countersign.admin.internal.ring;
 
-import java.util.Optional;
-import io.countersign.protocol.evidence.Ring;
-import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.protocol.log.LogRecord;
-import io.countersign.protocol.log.NodeIdentity;
-import java.nio.file.Path;
-import io.countersign.coordinator.internal.assessment.Wording;
-import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.deploy.config.ConfigException;
-import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.admin.internal.host.RingHome;
-import io.countersign.protocol.log.NodeLog;
-import io.countersign.protocol.log.LogArchive;
-import io.countersign.deploy.local.RingFolder;
 import io.countersign.coordinator.internal.assessment.Cures;
-import io.countersign.deploy.config.NodeConfig;
-import java.nio.file.Files;
-import io.countersign.deploy.config.NodeConfigReader;
-import java.io.IOException;
-import java.util.Comparator;
-import io.countersign.protocol.log.Rollback;
-import java.util.stream.Stream;
-import io.countersign.protocol.log.LogHead;
-import java.util.List;
-import io.countersign.protocol.log.LogVerification;
+import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.coordinator.internal.assessment.FindingCause;
+import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.coordinator.internal.assessment.Wording;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.log.LogArchive;
+import io.countersign.protocol.log.LogHead;
+import io.countersign.protocol.log.LogRecord;
+import io.countersign.protocol.log.LogVerification;
+import io.countersign.protocol.log.NodeIdentity;
+import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.log.Rollback;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
-import io.countersign.coordinator.internal.assessment.Finding;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** Finds the nodes of this machine that have halted because their logs have lost entries. */
 public final class RolledBackNodes {
-private static final int TAIL_BYTES = 64 * 1024;
+  private static final int TAIL_BYTES = 64 * 1024;
 
-private RolledBackNodes() {}
+  private RolledBackNodes() {}
 
-static List<Finding> of(RingFolder folder) {
-List<Finding> found = new ArrayList<>();
-for (String node : folder.nodeNames()) {
-try {
-NodeConfig config = NodeConfigReader.read(folder.node(node).config());
-if (mentionsRollback(config.log())) {
-finding(config, RingHome.ringOf(config)).ifPresent(found::add);
-}
-} catch (ConfigException | EvidenceException | IOException e) {
-// The check of the node's files in doctor reports the cause.
-}
-}
-return found;
-}
+  static List<Finding> of(RingFolder folder) {
+    List<Finding> found = new ArrayList<>();
+    for (String node : folder.nodeNames()) {
+      try {
+        NodeConfig config = NodeConfigReader.read(folder.node(node).config());
+        if (mentionsRollback(config.log())) {
+          finding(config, RingHome.ringOf(config)).ifPresent(found::add);
+        }
+      } catch (ConfigException | EvidenceException | IOException e) {
+        // The check of the node's files in doctor reports the cause.
+      }
+    }
+    return found;
+  }
 
-/** Searches the log's end, after which a halted node writes nothing. Verifying costs far more. */
-private static boolean mentionsRollback(Path log) throws IOException {
-List<Path> newest;
-try (Stream<Path> files = Files.list(log)) {
-newest = files.filter(file -> file.toString().endsWith(".jsonl")).sorted(Comparator.reverseOrder()).limit(2).toList();
-}
-for (Path file : newest) {
-try (InputStream in = Files.newInputStream(file)) {
-in.skipNBytes(Math.max(0, Files.size(file) - TAIL_BYTES));
-if (new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).contains(Rollback.FOUND)) {
-return true;
-}
-}
-}
-return false;
-}
+  /** Searches the log's end, after which a halted node writes nothing. Verifying costs far more. */
+  private static boolean mentionsRollback(Path log) throws IOException {
+    List<Path> newest;
+    try (Stream<Path> files = Files.list(log)) {
+      newest =
+          files
+              .filter(file -> file.toString().endsWith(".jsonl"))
+              .sorted(Comparator.reverseOrder())
+              .limit(2)
+              .toList();
+    }
+    for (Path file : newest) {
+      try (InputStream in = Files.newInputStream(file)) {
+        in.skipNBytes(Math.max(0, Files.size(file) - TAIL_BYTES));
+        if (new String(in.readAllBytes(), StandardCharsets.ISO_8859_1).contains(Rollback.FOUND)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
 
-/** Returns a finding if the node's log records a rollback that was not accepted. */
-public static Optional<Finding> finding(NodeConfig config, Ring ring) throws IOException {
-String node = config.node();
-Optional<Ring.Party> party = ring.party(node).filter(one -> !one.revoked());
-if (party.isEmpty() || !isHalted(config.log(), party.get())) {
-return Optional.empty();
-}
-Step accept = Cures.at(ring, node, Step.run("node", "accept-rollback", node, "--reason", "put back from an old copy"));
-return Optional.of(new Finding(FindingCause.NODE_ROLLED_BACK, Wording.subject(party.get()), State.NEEDS_STEP,
-"has halted, because its directory is an older copy. Put back the newest, or accept the loss",
-Cures.isLocal(ring) ? List.of(accept) : List.of(Cures.stop(ring, node), accept)));
-}
+  /** Returns a finding if the node's log records a rollback that was not accepted. */
+  public static Optional<Finding> finding(NodeConfig config, Ring ring) throws IOException {
+    String node = config.node();
+    Optional<Ring.Party> party = ring.party(node).filter(one -> !one.revoked());
+    if (party.isEmpty() || !isHalted(config.log(), party.get())) {
+      return Optional.empty();
+    }
+    Step accept =
+        Cures.at(
+            ring,
+            node,
+            Step.run("node", "accept-rollback", node, "--reason", "put back from an old copy"));
+    return Optional.of(
+        new Finding(
+            FindingCause.NODE_ROLLED_BACK,
+            Wording.subject(party.get()),
+            State.NEEDS_STEP,
+            "has halted, because its directory is an older copy. Put back the newest, or accept the loss",
+            Cures.isLocal(ring) ? List.of(accept) : List.of(Cures.stop(ring, node), accept)));
+  }
 
-/** Reads the log without its lock, which a starting node needs. */
-private static boolean isHalted(Path log, Ring.Party party) throws IOException {
-var visitor =
+  /** Reads the log without its lock, which a starting node needs. */
+  private static boolean isHalted(Path log, Ring.Party party) throws IOException {
+    var visitor =
         new LogVerification.Visitor() {
           private boolean halted;
 
@@ -99,11 +113,8 @@ var visitor =
         };
     return NodeLog.exists(log)
         && LogArchive.verify(
-                log,
-                new NodeIdentity(party.name(), party.serial()),
-                party::verify,
-                visitor)
+                log, new NodeIdentity(party.name(), party.serial()), party::verify, visitor)
             instanceof LogVerification.Sound
         && visitor.halted;
-}
+  }
 }

@@ -81,8 +81,13 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
     try {
       Host host = Host.current(HostFindings.home(ring));
       HostFindings nodes = new HostFindings(ring, host, clock);
-List<Finding> found = nodes.find();
-return Stream.concat(nodes.newest().map(known -> NetworkFindings.probe(known).explain(found)).orElse(found).stream(),
+      List<Finding> found = nodes.find();
+      return Stream.concat(
+              nodes
+                  .newest()
+                  .map(known -> NetworkFindings.probe(known).explain(found))
+                  .orElse(found)
+                  .stream(),
               new Separation(ring, host).find().stream())
           .toList();
     } catch (IOException e) {
@@ -162,10 +167,19 @@ return Stream.concat(nodes.newest().map(known -> NetworkFindings.probe(known).ex
   }
 
   private static Diagnosis withoutSymptoms(Diagnosis node, List<Finding> findings) {
-if (findings.stream().anyMatch(one -> one.has(FindingCause.NODE_ROLLED_BACK) && one.subject().endsWith(" " + node.subject()))) {
-return new Diagnosis(node.subject(), Verdict.WRONG, "see its finding",
-node.parts().stream().filter(part -> !List.of("process", "shares").contains(part.subject())).toList());
-}
+    if (findings.stream()
+        .anyMatch(
+            one ->
+                one.has(FindingCause.NODE_ROLLED_BACK)
+                    && one.subject().endsWith(" " + node.subject()))) {
+      return new Diagnosis(
+          node.subject(),
+          Verdict.WRONG,
+          "see its finding",
+          node.parts().stream()
+              .filter(part -> !List.of("process", "shares").contains(part.subject()))
+              .toList());
+    }
     return findings.stream().noneMatch(one -> lacksShare(one, node.subject()))
         ? node
         : Diagnoses.group(

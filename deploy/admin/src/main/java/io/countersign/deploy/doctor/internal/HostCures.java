@@ -19,8 +19,9 @@ import java.util.Optional;
  * rolled back or lost.
  */
 record HostCures(Ring ring, RingFolder.NodeFolder node) {
-  private static final String IF_CURRENT = "an administrator's 'countersign backup list' shows its backup as current";
-private static final Step WELCOME = Step.run("node", "welcome").at("administrator");
+  private static final String IF_CURRENT =
+      "an administrator's 'countersign backup list' shows its backup as current";
+  private static final Step WELCOME = Step.run("node", "welcome").at("administrator");
 
   private Step systemctl(String verb) {
     return Step.system("systemctl", verb, UnitReport.NODE + node.name()).at(node.name());
@@ -34,8 +35,6 @@ private static final Step WELCOME = Step.run("node", "welcome").at("administrato
     return List.of(
         WELCOME, here(List.of("node", "install", ring.name() + ".welcome")), systemctl("restart"));
   }
-
-  
 
   /**
    * Returns the steps that move the node's remaining files aside, and then restore its backup or
@@ -71,10 +70,13 @@ private static final Step WELCOME = Step.run("node", "welcome").at("administrato
                         && copy.restorable())
             .findFirst();
     // This host may have missed a refresh, and has no current receipts.
-backup.map(this::restore).orElse(List.of()).forEach(step -> steps.add(step.onlyIf(IF_CURRENT)));
+    backup.map(this::restore).orElse(List.of()).forEach(step -> steps.add(step.onlyIf(IF_CURRENT)));
     rebuild.forEach(
         step ->
-            steps.add(backup.isPresent() ? step.onlyIf("that backup is stale, or no file of it is left") : step));
+            steps.add(
+                backup.isPresent()
+                    ? step.onlyIf("that backup is stale, or no file of it is left")
+                    : step));
     return steps;
   }
 

@@ -93,11 +93,11 @@ final class HostFindings {
   }
 
   /** Returns the latest records that {@link #find} has read. */
-Optional<Ring> newest() {
-return records.values().stream().max(Comparator.comparingLong(Ring::sequence));
-}
+  Optional<Ring> newest() {
+    return records.values().stream().max(Comparator.comparingLong(Ring::sequence));
+  }
 
-private List<UnitFindings> servers() {
+  private List<UnitFindings> servers() {
     List<UnitFindings> servers = new ArrayList<>();
     host.report()
         .units()

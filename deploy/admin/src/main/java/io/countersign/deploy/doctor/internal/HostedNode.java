@@ -1,14 +1,14 @@
 package io.countersign.deploy.doctor.internal;
 
-import io.countersign.admin.internal.ring.RolledBackNodes;
-import io.countersign.coordinator.internal.assessment.Wording;
 import io.countersign.admin.internal.host.SiteApprovers;
+import io.countersign.admin.internal.ring.RolledBackNodes;
 import io.countersign.admin.internal.service.PublicHealth;
 import io.countersign.admin.internal.site.UnitReport.Unit;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.coordinator.internal.assessment.Wording;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
@@ -22,13 +22,6 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.record.RingSites;
 import io.countersign.protocol.internal.text.Causes;
-import io.countersign.protocol.log.LogArchive;
-import io.countersign.protocol.log.LogHead;
-import io.countersign.protocol.log.LogRecord;
-import io.countersign.protocol.log.LogVerification;
-import io.countersign.protocol.log.NodeIdentity;
-import io.countersign.protocol.log.NodeLog;
-import io.countersign.protocol.log.Rollback;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -120,9 +113,9 @@ final class HostedNode {
           cures.replaceFiles());
     }
     Optional<Finding> rolledBack = RolledBackNodes.finding(config, ring);
-if (rolledBack.isPresent()) {
-return rolledBack;
-}
+    if (rolledBack.isPresent()) {
+      return rolledBack;
+    }
     if (!unit.isActive()
         && !unit.isStarting()
         && !unit.isEnding()
@@ -205,7 +198,8 @@ return rolledBack;
                             cure.add(
                                 step.condition().isEmpty()
                                     ? step.onlyIf("its files are beyond repair")
-                                    : step.onlyIf(step.condition() + ", and its files are beyond repair")));
+                                    : step.onlyIf(
+                                        step.condition() + ", and its files are beyond repair")));
               }
               return found.withCure(cure);
             });
@@ -219,8 +213,6 @@ return rolledBack;
       return keys.tls().inForce(own).isPresent() && keys.tls().inForce(ring).isEmpty();
     }
   }
-
-  
 
   private Optional<Finding> address(NodeConfig config) throws IOException {
     int port = config.bind().listen().port();

@@ -42,7 +42,7 @@ class StandbyWatchTest {
   private final List<String> records = new ArrayList<>(HotRing.RECORDS);
   private final List<String> lines = new ArrayList<>();
   private final List<Long> confirmed = new ArrayList<>();
-private final List<Taken> taken = new ArrayList<>();
+  private final List<Taken> taken = new ArrayList<>();
   private FakeTicker.Event duringTakeover = () -> {};
   private CustodianCards cards = new CustodianCards(List.of());
 
@@ -94,7 +94,8 @@ private final List<Taken> taken = new ArrayList<>();
     BackupTrust trust =
         new BackupTrust(List.of(HotRing.RING.genesis().hex()), Optional.empty(), false);
     Restore restore = new Restore(home, HotRing.RING.name(), trust, cards, List.of(), lines::add);
-    new StandbyWatch(restore, source, DOWNTIME, unused -> live, this::restore, this::confirm, ticker)
+    new StandbyWatch(
+            restore, source, DOWNTIME, unused -> live, this::restore, this::confirm, ticker)
         .takeOver(/* replace= */ true);
   }
 
@@ -107,11 +108,11 @@ private final List<Taken> taken = new ArrayList<>();
   }
 
   private Optional<String> confirm(ReceiptExchange receipts, BackupFile file) {
-confirmed.add(ticker.seconds());
-return Optional.empty();
-}
+    confirmed.add(ticker.seconds());
+    return Optional.empty();
+  }
 
-private void watchFor(int seconds) {
+  private void watchFor(int seconds) {
     ticker.interruptIn(seconds);
     assertThatThrownBy(this::watch).isInstanceOf(InterruptedException.class);
   }
@@ -125,14 +126,14 @@ private void watchFor(int seconds) {
   }
 
   @Test
-void itConfirmsEveryMinuteWhileItHasNoProblem() {
-ticker.in(70, () -> feedBad("cut"));
-ticker.in(200, () -> feed(200));
-watchFor(210);
-assertThat(confirmed).containsExactly(0L, 60L, 200L);
-}
+  void itConfirmsEveryMinuteWhileItHasNoProblem() {
+    ticker.in(70, () -> feedBad("cut"));
+    ticker.in(200, () -> feed(200));
+    watchFor(210);
+    assertThat(confirmed).containsExactly(0L, 60L, 200L);
+  }
 
-@Test
+  @Test
   void itTakesOverWithTheLastFileEvenIfTheSourceIsLostWithTheDevice() throws Exception {
     ticker.in(5, () -> feed(5));
     ticker.in(8, () -> assertThat(HotRing.problem(folder)).isEmpty());

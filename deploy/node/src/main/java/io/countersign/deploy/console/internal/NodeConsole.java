@@ -1,7 +1,5 @@
 package io.countersign.deploy.console.internal;
 
-import java.util.Optional;
-import java.time.Instant;
 import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.agent.internal.console.ConsoleHistory;
 import io.countersign.agent.internal.console.KeyStoreService;
@@ -26,8 +24,10 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.time.Clock;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The console of an approvers' node: its key store, and the web server in front of it. */
@@ -49,8 +49,8 @@ public final class NodeConsole implements AutoCloseable {
   private final KeyStoreService store;
   private final CallRate storeRate;
   private final ConsoleListener listener;
-private volatile Optional<WebCertificate> issued = Optional.empty();
-private volatile Optional<Instant> certificateEnd = Optional.empty();
+  private volatile Optional<WebCertificate> issued = Optional.empty();
+  private volatile Optional<Instant> certificateEnd = Optional.empty();
 
   /**
    * Starts listening, if it can.
@@ -99,13 +99,13 @@ private volatile Optional<Instant> certificateEnd = Optional.empty();
     listener.listen();
   }
 
-  private WebCertificate certificate(
-      NodeConfig config, NodeConfig.Console console, Clock clock) throws IOException {
+  private WebCertificate certificate(NodeConfig config, NodeConfig.Console console, Clock clock)
+      throws IOException {
     if (console.tls().isPresent()) {
       NodeConfig.PemFiles files = console.tls().get();
       WebCertificate read = WebCertificate.of(files.certificate(), files.key(), clock);
-issued = Optional.of(read);
-return read;
+      issued = Optional.of(read);
+      return read;
     }
     return WebCertificate.generated(
         console.folder(), console.url().getHost(), config.tls().passphraseFile(), clock);
@@ -232,14 +232,17 @@ return read;
    */
   public void sweep() {
     store.sweep();
-listener.listen();
-certificateEnd = issued.map(WebCertificate::notAfter);
-}
+    listener.listen();
+    certificateEnd = issued.map(WebCertificate::notAfter);
+  }
 
-/** Returns the end of the operator's certificate, as of the last sweep. A generated one renews itself. */
-public Optional<Instant> certificateEnd() {
-return certificateEnd;
-}
+  /**
+   * Returns the end of the operator's certificate, as of the last sweep. A generated one renews
+   * itself.
+   */
+  public Optional<Instant> certificateEnd() {
+    return certificateEnd;
+  }
 
   @Override
   public void close() {

@@ -1,8 +1,5 @@
 package io.countersign.service.internal.assessment;
 
-import io.countersign.protocol.internal.licence.Statement;
-import java.time.Instant;
-import io.countersign.protocol.internal.licence.Licence;
 import static io.countersign.coordinator.internal.assessment.Finding.State.ADVICE;
 import static io.countersign.coordinator.internal.assessment.Finding.State.NEEDS_STEP;
 
@@ -10,10 +7,13 @@ import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.web.internal.WebCertificate;
+import io.countersign.protocol.internal.licence.Licence;
+import io.countersign.protocol.internal.licence.Statement;
 import io.countersign.protocol.time.internal.Durations;
 import io.countersign.service.internal.logon.CriticalSettings;
 import io.countersign.service.internal.logon.FetchedKeys;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -60,7 +60,7 @@ public record ServiceAssessment(
     facts.certificate().flatMap(one -> certificate(facts, one)).ifPresent(warnings::add);
     facts.issuers().forEach(one -> warnings.add(issuer(facts, one)));
     facts.releases().forEach(one -> warnings.add(release(facts, one)));
-warnings.sort(Comparator.comparing(Finding::state).reversed());
+    warnings.sort(Comparator.comparing(Finding::state).reversed());
     return new ServiceAssessment(
         obstacle,
         warnings,
@@ -196,14 +196,26 @@ warnings.sort(Comparator.comparing(Finding::state).reversed());
   }
 
   private static Finding release(ServiceFacts facts, ServiceFacts.Ending ending) {
-Statement statement = ending.statement();
-String recipient = statement instanceof Licence licence && !licence.recipient().isEmpty() ? " for " + licence.recipient() : "";
-return finding(facts, ending.over() ? FindingCause.RELEASE_EXPIRED : FindingCause.RELEASE_EXPIRES, ending.over() ? NEEDS_STEP : ADVICE,
-"a published %s %s at %s".formatted(statement instanceof Licence ? "licence" : "latest statement", ending.over() ? "expired" : "expires", Instant.ofEpochSecond(statement.until())),
-Step.byHand("sign '%s'%s again and run 'countersign release publish', or remove the product from the policy".formatted(statement.title(), recipient)));
-}
+    Statement statement = ending.statement();
+    String recipient =
+        statement instanceof Licence licence && !licence.recipient().isEmpty()
+            ? " for " + licence.recipient()
+            : "";
+    return finding(
+        facts,
+        ending.over() ? FindingCause.RELEASE_EXPIRED : FindingCause.RELEASE_EXPIRES,
+        ending.over() ? NEEDS_STEP : ADVICE,
+        "a published %s %s at %s"
+            .formatted(
+                statement instanceof Licence ? "licence" : "latest statement",
+                ending.over() ? "expired" : "expires",
+                Instant.ofEpochSecond(statement.until())),
+        Step.byHand(
+            "sign '%s'%s again and run 'countersign release publish', or remove the product from the policy"
+                .formatted(statement.title(), recipient)));
+  }
 
-private static Finding issuer(ServiceFacts facts, FetchedKeys.Failure failure) {
+  private static Finding issuer(ServiceFacts facts, FetchedKeys.Failure failure) {
     String effect =
         failure
             .keptUntil()

@@ -33,11 +33,11 @@ public record ServiceFacts(
     StoreFacts store,
     Optional<Certificate> certificate,
     Optional<CriticalSettings.Report> dualControl,
-    List<FetchedKeys.Failure> issuers, List<Ending> releases) {
+    List<FetchedKeys.Failure> issuers,
+    List<Ending> releases) {
 
-/** A published licence or latest statement that ends soon, or is over. */
-public record Ending(Statement statement, boolean over) {}
-
+  /** A published licence or latest statement that ends soon, or is over. */
+  public record Ending(Statement statement, boolean over) {}
 
   /**
    * @param reason why it is sealed, or what its unsealing waits for

@@ -1,7 +1,5 @@
 package io.countersign.service.internal.link;
 
-import java.time.Duration;
-import java.util.function.Function;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
@@ -15,12 +13,14 @@ import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.policy.Product;
 import io.countersign.service.internal.storage.Storage;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
@@ -33,7 +33,7 @@ public final class Catalogue {
 
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final String LATEST = "latest";
-private static final Duration NOTICE = Duration.ofDays(14);
+  private static final Duration NOTICE = Duration.ofDays(14);
 
   /**
    * The encrypted form of one package. Secrets: the key.
@@ -83,25 +83,35 @@ private static final Duration NOTICE = Duration.ofDays(14);
   }
 
   /**
-* Returns a product's published statements that have ended, or end within 14 days and a third of their term. A licence for one terminal cannot be withdrawn, so it counts only until it ends or the general licence overtakes it.
-*/
-public static List<Statement> ending(Storage rows, String product, Instant now) {
-String prefix = "products/" + product + "/";
-Function<Storage.Row, Statement> parse = row -> Statement.unverified(read(row, Signed.class).jws());
-Optional<Statement> general = rows.get(prefix + licenceRow("")).map(parse);
-Stream<Statement> named = rows.list(prefix + licenceRow("")).stream().map(parse)
-.filter(one -> one.until() > now.getEpochSecond())
-.filter(one -> general.filter(all -> all.version().compareTo(one.version()) >= 0).isEmpty());
-return Stream.of(general.stream(), rows.get(prefix + LATEST).map(parse).stream(), named).flatMap(part -> part)
-.filter(one -> one.until() - now.getEpochSecond() <= noticeSeconds(one)).toList();
-}
+   * Returns a product's published statements that have ended, or end within 14 days and a third of
+   * their term. A licence for one terminal cannot be withdrawn, so it counts only until it ends or
+   * the general licence overtakes it.
+   */
+  public static List<Statement> ending(Storage rows, String product, Instant now) {
+    String prefix = "products/" + product + "/";
+    Function<Storage.Row, Statement> parse =
+        row -> Statement.unverified(read(row, Signed.class).jws());
+    Optional<Statement> general = rows.get(prefix + licenceRow("")).map(parse);
+    Stream<Statement> named =
+        rows.list(prefix + licenceRow("")).stream()
+            .map(parse)
+            .filter(one -> one.until() > now.getEpochSecond())
+            .filter(
+                one ->
+                    general.filter(all -> all.version().compareTo(one.version()) >= 0).isEmpty());
+    return Stream.of(general.stream(), rows.get(prefix + LATEST).map(parse).stream(), named)
+        .flatMap(part -> part)
+        .filter(one -> one.until() - now.getEpochSecond() <= noticeSeconds(one))
+        .toList();
+  }
 
-private static long noticeSeconds(Statement statement) {
-long start = statement instanceof Licence licence ? licence.notBefore() : ((Latest) statement).issued();
-return Math.min(NOTICE.toSeconds(), (statement.until() - start) / 3);
-}
+  private static long noticeSeconds(Statement statement) {
+    long start =
+        statement instanceof Licence licence ? licence.notBefore() : ((Latest) statement).issued();
+    return Math.min(NOTICE.toSeconds(), (statement.until() - start) / 3);
+  }
 
-/**
+  /**
    * Refuses what cannot be published. One of the two texts may be empty.
    *
    * @return the licence, or else the statement

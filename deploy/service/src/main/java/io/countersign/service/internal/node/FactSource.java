@@ -22,7 +22,8 @@ record FactSource(
     Supplier<StoreFacts> store,
     Supplier<Optional<ServiceFacts.Certificate>> certificate,
     Supplier<CriticalSettings.Report> dualControl,
-    Supplier<List<FetchedKeys.Failure>> issuers, Supplier<List<ServiceFacts.Ending>> releases) {
+    Supplier<List<FetchedKeys.Failure>> issuers,
+    Supplier<List<ServiceFacts.Ending>> releases) {
 
   /**
    * @param withDualControl false to spare reading the user file
@@ -50,6 +51,7 @@ record FactSource(
         store.get(),
         certificate.get(),
         hasPolicy && withDualControl ? Optional.of(dualControl.get()) : Optional.empty(),
-        issuers.get(), releases.get());
+        issuers.get(),
+        releases.get());
   }
 }

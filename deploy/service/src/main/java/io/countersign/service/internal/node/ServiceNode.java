@@ -160,7 +160,7 @@ public final class ServiceNode implements AutoCloseable {
             audit::write,
             UNSEAL_PAUSE);
     ReleaseSurvey releases = new ReleaseSurvey();
-RecordAge age = new RecordAge(System::nanoTime);
+    RecordAge age = new RecordAge(System::nanoTime);
     Controls controls =
         new Controls(
             ring,
@@ -176,7 +176,8 @@ RecordAge age = new RecordAge(System::nanoTime);
                 survey::facts,
                 front::certificate,
                 settings::report,
-                authenticator.issuers()::failures, releases::ending),
+                authenticator.issuers()::failures,
+                releases::ending),
             attempt -> daemon(() -> unsealer.run(attempt)).start(),
             () -> survey.update(stages.findKeys().map(Unsealed::keys)));
 
@@ -193,10 +194,11 @@ RecordAge age = new RecordAge(System::nanoTime);
     unused = timer.scheduleWithFixedDelay(ringSync::watchRevocation, 3, 3, TimeUnit.SECONDS);
     unused = timer.scheduleWithFixedDelay(ringSync::rotateDueKeys, 1, 1, TimeUnit.MINUTES);
 
-    Runnable readReleases = () -> releases.run(stages.findKeys().map(Unsealed::keys), policy.find(), clock.instant());
-unused = timer.scheduleWithFixedDelay(readReleases, 0, 30, TimeUnit.SECONDS);
+    Runnable readReleases =
+        () -> releases.run(stages.findKeys().map(Unsealed::keys), policy.find(), clock.instant());
+    unused = timer.scheduleWithFixedDelay(readReleases, 0, 30, TimeUnit.SECONDS);
 
-Runnable fetchKeys =
+    Runnable fetchKeys =
         () ->
             policy
                 .find()

@@ -1,16 +1,16 @@
 package io.countersign.service.internal.assessment;
 
-import io.countersign.protocol.internal.licence.Version;
-import io.countersign.protocol.internal.licence.Latest;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.protocol.internal.licence.Latest;
+import io.countersign.protocol.internal.licence.Version;
 import io.countersign.service.internal.logon.FetchedKeys;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +34,7 @@ class ServiceAssessmentTest {
 
   private final List<ServiceFacts.Ending> releases = new ArrayList<>();
 
-private ServiceAssessment of(
+  private ServiceAssessment of(
       ServiceFacts.Stage stage,
       StoreFacts store,
       int days,
@@ -54,7 +54,8 @@ private ServiceAssessment of(
             Optional.of(
                 new ServiceFacts.Certificate(Instant.EPOCH, Duration.ofDays(days), generated)),
             Optional.empty(),
-            List.of(issuers), releases));
+            List.of(issuers),
+            releases));
   }
 
   @ParameterizedTest
@@ -72,16 +73,19 @@ private ServiceAssessment of(
   }
 
   @Test
-void aReleasesEndIsAnnouncedAndItsProductIsNamedOnlyToOperators() {
-Latest latest = new Latest(1, "ring", "pump", new Version("2"), "0".repeat(64), 1, 60);
-releases.addAll(List.of(new ServiceFacts.Ending(latest, false), new ServiceFacts.Ending(latest, true)));
-ServiceAssessment found = of(RUNNING, WHOLE, 999, true);
-assertThat(found.findings()).extracting(Finding::cause).containsExactly("release-expired", "release-expires");
-assertThat(found.findings().get(0).sentence()).contains("latest pump 2");
-assertThat(found.reason()).contains("expired").doesNotContain("pump");
-}
+  void aReleasesEndIsAnnouncedAndItsProductIsNamedOnlyToOperators() {
+    Latest latest = new Latest(1, "ring", "pump", new Version("2"), "0".repeat(64), 1, 60);
+    releases.addAll(
+        List.of(new ServiceFacts.Ending(latest, false), new ServiceFacts.Ending(latest, true)));
+    ServiceAssessment found = of(RUNNING, WHOLE, 999, true);
+    assertThat(found.findings())
+        .extracting(Finding::cause)
+        .containsExactly("release-expired", "release-expires");
+    assertThat(found.findings().get(0).sentence()).contains("latest pump 2");
+    assertThat(found.reason()).contains("expired").doesNotContain("pump");
+  }
 
-@Test
+  @Test
   void anIssuersOutageIsAFaultOnceItsKeysAreGoneAndIsNamedOnlyToOperators() {
     ServiceAssessment found =
         of(

@@ -1,7 +1,5 @@
 package io.countersign.service.internal.link;
 
-import io.countersign.protocol.internal.licence.Statement;
-import java.util.function.IntFunction;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +11,7 @@ import io.countersign.client.internal.link.Terminal;
 import io.countersign.protocol.internal.licence.Bundle;
 import io.countersign.protocol.internal.licence.Latest;
 import io.countersign.protocol.internal.licence.Licence;
+import io.countersign.protocol.internal.licence.Statement;
 import io.countersign.protocol.internal.licence.Trust;
 import io.countersign.protocol.internal.link.LinkException;
 import io.countersign.protocol.internal.link.ReplayCache;
@@ -37,6 +36,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeAll;
@@ -100,21 +100,22 @@ class DeliveryTest {
   }
 
   @Test
-void statementsAreReportedInTheLastThirdOfTheirTerm() throws Exception {
-Latest latest = Latest.of(licence, NOW, NOW.plus(Duration.ofDays(6)));
-Licence named = vendor.licence("3", OTHER_HASH, 1, "P-1");
-publish(vendor.sign(named), "");
-publish(vendor.sign(vendor.licence("1", OTHER_HASH, 1, "P-2")), "");
-publish("", vendor.sign(latest));
-IntFunction<List<Statement>> onDay = day -> Catalogue.ending(vendor.rows, "pump", NOW.plus(Duration.ofDays(day)));
+  void statementsAreReportedInTheLastThirdOfTheirTerm() throws Exception {
+    Latest latest = Latest.of(licence, NOW, NOW.plus(Duration.ofDays(6)));
+    Licence named = vendor.licence("3", OTHER_HASH, 1, "P-1");
+    publish(vendor.sign(named), "");
+    publish(vendor.sign(vendor.licence("1", OTHER_HASH, 1, "P-2")), "");
+    publish("", vendor.sign(latest));
+    IntFunction<List<Statement>> onDay =
+        day -> Catalogue.ending(vendor.rows, "pump", NOW.plus(Duration.ofDays(day)));
 
-assertThat(onDay.apply(3)).isEmpty();
-assertThat(onDay.apply(4)).containsExactly(latest);
-assertThat(onDay.apply(20)).containsExactly(licence, latest, named);
-assertThat(onDay.apply(30)).containsExactly(licence, latest);
-}
+    assertThat(onDay.apply(3)).isEmpty();
+    assertThat(onDay.apply(4)).containsExactly(latest);
+    assertThat(onDay.apply(20)).containsExactly(licence, latest, named);
+    assertThat(onDay.apply(30)).containsExactly(licence, latest);
+  }
 
-@Test
+  @Test
   void everySuiteDeliversTheSameKey() {
     String key = vendor.catalogue(product, NOW).prepare(licence).key();
     for (String suite : Terminal.SUITES) {

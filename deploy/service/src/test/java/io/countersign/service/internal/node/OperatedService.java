@@ -117,7 +117,8 @@ public final class OperatedService implements AutoCloseable {
                 survey::facts,
                 Optional::empty,
                 authenticator.settings()::report,
-                authenticator.issuers()::failures, List::of),
+                authenticator.issuers()::failures,
+                List::of),
             attempt -> {
               KeyServer keys = survey.open(1, () -> TestKeys.open(storage));
               attempt.succeeds(

@@ -144,7 +144,8 @@ class ServiceApiTest {
                 survey::facts,
                 Optional::empty,
                 authenticator.settings()::report,
-                authenticator.issuers()::failures, List::of),
+                authenticator.issuers()::failures,
+                List::of),
             one -> one.succeeds(unsealed),
             () -> {});
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);

@@ -232,7 +232,8 @@ final class SimulatedService implements AutoCloseable {
         survey.facts(),
         Optional.empty(),
         Optional.empty(),
-        List.of(), List.of());
+        List.of(),
+        List.of());
   }
 
   Result call(String op, String label, byte[] data) {
