@@ -181,6 +181,10 @@ final class Routes {
         });
   }
 
+  private HttpResponse challenge(HttpRequest request) {
+    return inbox.challenge().addHeaders(request.getHeader(ECHO).stream().toList());
+  }
+
   private Route answering(Function<HttpRequest, Route> routes) {
     return extractRequest(
         request ->
@@ -270,8 +274,7 @@ final class Routes {
     if (isPublic(request)) {
       return complete(
           switch (segments(request).get(1)) {
-            case "challenge" ->
-                inbox.challenge().addHeaders(request.getHeader(ECHO).stream().toList());
+            case "challenge" -> challenge(request);
             case "oidc-keys" -> jobs.issuerKeys();
             default -> revokedServices();
           });
@@ -351,7 +354,7 @@ final class Routes {
         pathPrefix("tokens", () -> tokens.routes(request, requester)),
         pathPrefix(
             "keys", () -> pathPrefix(segment(), name -> keyRoutes(request, requester, name))),
-        path("challenge", () -> get(() -> complete(inbox.challenge()))),
+        path("challenge", () -> get(() -> complete(challenge(request)))),
         path("revoked-services", () -> get(() -> complete(revokedServices()))),
         path("oidc-keys", () -> get(() -> complete(jobs.issuerKeys()))),
         path("formats", () -> onGet(this::formats)),

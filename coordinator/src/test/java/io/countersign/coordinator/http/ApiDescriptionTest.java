@@ -37,6 +37,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.wire.HeadStatement;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -84,6 +85,23 @@ class ApiDescriptionTest {
   @AfterAll
   static void end() throws Exception {
     api.end();
+  }
+
+  @Test
+  void aChallengeEchoesALargeHeader() throws Exception {
+    String large = "x".repeat(6000);
+    HttpRequest call =
+        HttpRequest.newBuilder(api.send("/v1/challenge", "", "").uri())
+            .header("Countersign-Echo", large)
+            .build();
+    assertThat(
+            HttpClient.newBuilder()
+                .sslContext(RING.tls(TestRing.REQUESTER))
+                .build()
+                .send(call, HttpResponse.BodyHandlers.discarding())
+                .headers()
+                .firstValue("Countersign-Echo"))
+        .hasValue(large);
   }
 
   @Test

@@ -17,7 +17,8 @@ final class StartFindings {
     return (finding.has(FindingCause.DEVICE_DOWN) || finding.has(FindingCause.APPROVERS_DOWN))
         && parties.stream()
             .anyMatch(
-                party -> party.evidenceMillis() < 0 && finding.subject().endsWith(" " + party.name()));
+                party ->
+                    party.evidenceMillis() < 0 && finding.subject().endsWith(" " + party.name()));
   }
 
   private static Finding awaited(Finding silent) {

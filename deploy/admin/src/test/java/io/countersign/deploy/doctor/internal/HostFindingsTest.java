@@ -12,21 +12,28 @@ import io.countersign.admin.internal.join.Welcome;
 import io.countersign.admin.internal.party.DeviceRequest;
 import io.countersign.admin.internal.party.JoiningDevice;
 import io.countersign.admin.internal.party.PartyChanges;
+import io.countersign.admin.internal.ring.LocalFindings;
 import io.countersign.admin.internal.site.UnitReport;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.SystemPlace;
+import io.countersign.deploy.node.LogOwners;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.log.LogHead;
+import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.log.Rollback;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -111,6 +118,24 @@ class HostFindingsTest {
     List<Finding> found = findings();
     assertThat(found).extracting(Finding::cause).containsExactly(cause);
     return found.get(0).subject() + ": " + found.get(0).sentence();
+  }
+
+  @Test
+  void statusAndDoctorGiveARolledBackDeviceOneFinding() throws Exception {
+    NodeConfig config = NodeConfigReader.read(folder().node("fra").config());
+    Clock clock = Clock.systemUTC();
+    assertThat(LocalFindings.of(folder())).isEmpty();
+    try (NodeKeys keys = NodeKeys.open(config, clock);
+        NodeLog log =
+            NodeLog.exists(config.log())
+                ? NodeLog.open(
+                    config.log(), LogOwners.of("fra", keys.identity()), clock, entry -> {})
+                : NodeLog.create(config.log(), LogOwners.of("fra", keys.identity()), clock)) {
+      log.halt(new Rollback(new LogHead(99, "a".repeat(64)), "00", "coordinator", 1));
+    }
+
+    assertThat(only("node-rolled-back")).contains("node accept-rollback fra");
+    assertThat(LocalFindings.of(folder())).isEqualTo(findings());
   }
 
   @Test

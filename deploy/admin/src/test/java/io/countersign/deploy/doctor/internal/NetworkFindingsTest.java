@@ -8,8 +8,10 @@ import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.config.Endpoint;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,29 @@ class NetworkFindingsTest {
 
   private static List<Finding> explained(NetworkPath path, Finding... found) {
     return new NetworkFindings(Map.of("203.0.113.7:7103", path)).explain(List.of(found));
+  }
+
+  @Test
+  void aServerThatGetsOnlyTheSmallMessageShowsLostPackets() throws IOException {
+    try (ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+      new Thread(() -> ignoreTls(server)).start();
+      Endpoint address = new Endpoint("127.0.0.1", server.getLocalPort());
+      assertThat(NetworkPath.probe(address, address, Duration.ofSeconds(2)))
+          .isEqualTo(NetworkPath.DROPS_LARGE);
+    }
+  }
+
+  private static void ignoreTls(ServerSocket server) {
+    int handshake = 22;
+    while (!server.isClosed()) {
+      try (Socket caller = server.accept()) {
+        if (caller.getInputStream().read() == handshake) {
+          caller.getInputStream().transferTo(OutputStream.nullOutputStream());
+        }
+      } catch (IOException closed) {
+        // The loop ends with the server.
+      }
+    }
   }
 
   @Test
@@ -49,7 +74,7 @@ class NetworkFindingsTest {
 
   @Test
   void aServerThatHangsIsNoFaultOfTheNetwork() throws IOException {
-    try (ServerSocket hung = new ServerSocket(0, 8, InetAddress.getByName("127.0.0.1"))) {
+    try (ServerSocket hung = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
       Endpoint address = new Endpoint("127.0.0.1", hung.getLocalPort());
       assertThat(NetworkPath.probe(address, address, Duration.ofMillis(200)))
           .isEqualTo(NetworkPath.OPEN);
