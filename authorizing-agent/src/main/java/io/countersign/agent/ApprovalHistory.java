@@ -58,6 +58,11 @@ public final class ApprovalHistory implements Consumer<LogRecord>, LogMemory {
   }
 
   @Override
+  public boolean holdsOnlyLogged() {
+    return true;
+  }
+
+  @Override
   public synchronized Optional<Stream<LogRecord>> records(Instant now) {
     Stream<LogRecord> approvals =
         agents.values().stream()

@@ -35,6 +35,11 @@ public final class LatestRecords implements LogMemory {
   }
 
   @Override
+  public boolean holdsOnlyLogged() {
+    return true;
+  }
+
+  @Override
   public Optional<Stream<LogRecord>> records(Instant now) {
     return Optional.of(stream());
   }

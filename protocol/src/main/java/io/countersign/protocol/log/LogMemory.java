@@ -25,6 +25,14 @@ public interface LogMemory {
    */
   Optional<Stream<LogRecord>> records(Instant now);
 
+  /**
+   * Returns true if the snapshot holds only what {@link #accept} was given. Such a memory stays
+   * valid after a failed write; any other may include actions that were never logged.
+   */
+  default boolean holdsOnlyLogged() {
+    return false;
+  }
+
   /** Returns one memory that feeds and saves both this and another. */
   default LogMemory and(LogMemory other) {
     LogMemory first = this;
@@ -33,6 +41,11 @@ public interface LogMemory {
       public void accept(LogRecord record) {
         first.accept(record);
         other.accept(record);
+      }
+
+      @Override
+      public boolean holdsOnlyLogged() {
+        return first.holdsOnlyLogged() && other.holdsOnlyLogged();
       }
 
       @Override

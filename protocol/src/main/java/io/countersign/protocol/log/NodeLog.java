@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -43,6 +44,8 @@ public final class NodeLog implements Closeable {
   private volatile boolean unsettled;
   private volatile boolean halted;
   private volatile LogHead head;
+  private volatile OptionalLong pendingWrite = OptionalLong.empty();
+  private long writes;
   private int segment;
   private long length;
   private boolean needsRewind;
@@ -263,7 +266,7 @@ public final class NodeLog implements Closeable {
 
   /**
    * Registers the snapshot to write at the start of each new segment. A failed write unregisters
-   * it.
+   * it, unless it {@link LogMemory#holdsOnlyLogged}.
    *
    * @param all must already reflect the replayed entries; it receives every entry committed from
    *     now on
@@ -284,6 +287,11 @@ public final class NodeLog implements Closeable {
   /** See {@link LogStore#writer}. */
   Optional<Executor> writer() {
     return store.writer();
+  }
+
+  /** Returns the number of the write that waits for the disk, if any. Thread-safe; does no I/O. */
+  public OptionalLong pendingWrite() {
+    return pendingWrite;
   }
 
   /** Returns the last durable seal. Thread-safe; does no I/O. */
@@ -418,6 +426,7 @@ public final class NodeLog implements Closeable {
 
   /** Removes the remains of an earlier failure, then runs the write. */
   private void orUnwritable(Writing writing) throws LogUnwritable {
+    pendingWrite = OptionalLong.of(++writes);
     try {
       if (needsRewind) {
         store.rewind(length);
@@ -426,13 +435,17 @@ public final class NodeLog implements Closeable {
       writing.run();
     } catch (IOException e) {
       tryRewind();
-      memory = null; // The node's state may now include actions that were never logged.
+      if (memory != null && !memory.holdsOnlyLogged()) {
+        memory = null;
+      }
       throw new LogUnwritable(
           store.name(segment)
               + " cannot be written, so this node does not act: "
               + e
               + ". Free space or repair the disk; the node resumes automatically",
           e);
+    } finally {
+      pendingWrite = OptionalLong.empty();
     }
   }
 

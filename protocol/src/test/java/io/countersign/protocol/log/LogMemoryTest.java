@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -294,10 +295,12 @@ class LogMemoryTest {
 
   /** The node's state may then include unlogged actions, or have expired too early. */
   @Test
-  void nothingIsRememberedAfterAFailureOrByAClockThatWasAhead() throws IOException {
+  void nothingUnloggedIsRememberedAfterAFailureNorAnythingByAClockThatWasAhead()
+      throws IOException {
     MemoryStore store = logOf(1);
     FailingStore disk = new FailingStore(store);
     try (NodeLog log = open(disk, new ArrayList<>(), TestNode.CLOCK)) {
+      log.remember(heads().and(new AheadOfTheLog()));
       disk.writesFail = true;
       assertThatExceptionOfType(LogUnwritable.class).isThrownBy(() -> log.commit(List.of(head(1))));
       disk.writesFail = false;
@@ -386,5 +389,39 @@ class LogMemoryTest {
     String altered = text.replaceFirst("node-[0-9]", "node-7");
     assertThat(altered).isNotEqualTo(text);
     store.segments.put(segment, altered.getBytes(StandardCharsets.US_ASCII));
+  }
+
+  /** The failure strikes at each position in a segment, and so also at its snapshot. */
+  @Test
+  void snapshotsOfLoggedEntriesGoOnAfterAFailure() throws IOException {
+    for (int before = 1; before <= 12; before++) {
+      MemoryStore store = logOf(before);
+      FailingStore disk = new FailingStore(store);
+      try (NodeLog log = open(disk, new ArrayList<>(), TestNode.CLOCK)) {
+        disk.writesFail = true;
+        assertThatExceptionOfType(LogUnwritable.class)
+            .isThrownBy(() -> log.commit(List.of(head(999))));
+        assertThat(log.pendingWrite()).isEmpty();
+        disk.writesFail = false;
+        for (int n = 21; n <= 60; n++) {
+          log.commit(List.of(head(n)));
+        }
+      }
+
+      List<LogRecord> read = new ArrayList<>();
+      open(store, read, TestNode.CLOCK).close();
+      assertThat(numbers(read)).contains(58L, 59L, 60L).doesNotContain(21L, 999L);
+    }
+  }
+
+  /** Stands for a device's ledger, which changes before the log does. */
+  private static final class AheadOfTheLog implements LogMemory {
+    @Override
+    public void accept(LogRecord record) {}
+
+    @Override
+    public Optional<Stream<LogRecord>> records(Instant now) {
+      return Optional.of(Stream.of(LogRecord.of(now, head(999))));
+    }
   }
 }

@@ -61,6 +61,11 @@ public final class ConsoleHistory implements LogMemory {
   }
 
   @Override
+  public boolean holdsOnlyLogged() {
+    return true;
+  }
+
+  @Override
   public synchronized Optional<Stream<LogRecord>> records(Instant now) {
     return Optional.of(
         List.copyOf(latest.values()).stream().map(event -> LogRecord.of(now, event.entry())));

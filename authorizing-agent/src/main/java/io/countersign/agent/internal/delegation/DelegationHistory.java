@@ -70,6 +70,11 @@ public final class DelegationHistory implements LogMemory {
   }
 
   @Override
+  public boolean holdsOnlyLogged() {
+    return true;
+  }
+
+  @Override
   public synchronized Optional<Stream<LogRecord>> records(Instant now) {
     // A jump of the clock causes a snapshot, so one alone must not make the node forget.
     long second = now.getEpochSecond();

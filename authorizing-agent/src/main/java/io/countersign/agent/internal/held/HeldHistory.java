@@ -28,6 +28,11 @@ public final class HeldHistory implements LogMemory {
   }
 
   @Override
+  public boolean holdsOnlyLogged() {
+    return true;
+  }
+
+  @Override
   public synchronized Optional<Stream<LogRecord>> records(Instant now) {
     List<KeyState> all = List.copyOf(states.values());
     return Optional.of(all.stream().map(state -> LogRecord.of(now, state.entry())));
