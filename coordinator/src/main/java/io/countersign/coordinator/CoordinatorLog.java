@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
@@ -94,6 +95,11 @@ public final class CoordinatorLog implements Closeable {
   /** Returns true if the log had no entries before this start. */
   public boolean isFirstLife() {
     return !before.any;
+  }
+
+  /** See {@link NodeLog#pendingWrite}. */
+  public OptionalLong pendingWrite() {
+    return log.pendingWrite();
   }
 
   static LogOwner owner(String name, Ring ring, LogSigner identity) {

@@ -265,7 +265,8 @@ final class CoordinatorPart implements NodePart {
         journal::lastEnded,
         coordinator(setup(outbox, List::of, records)),
         api::serve,
-        api::standBy);
+        api::standBy,
+        log::pendingWrite);
   }
 
   /** Switches the HTTP API between serving requests and answering as a standby. Thread-safe. */

@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -46,6 +47,9 @@ final class LeaderElection extends AbstractBehavior<LeaderElection.Message> {
 
   /** New configuration records are fetched once in this many polls. */
   private static final int POLLS_PER_RECORD_FETCH = 6;
+
+  /** Time after which an unfinished write of the audit log counts as a disk that hangs. */
+  static final Duration DISK_HANGS_AFTER = Duration.ofSeconds(30);
 
   sealed interface Message {}
 
@@ -80,6 +84,7 @@ final class LeaderElection extends AbstractBehavior<LeaderElection.Message> {
    * @param coordinator stays on standby until it is told to serve
    * @param serving called to open the HTTP API
    * @param standing called to put the HTTP API on standby, with the explanation for clients
+   * @param pendingWrite gives the number of the audit log's unfinished write
    */
   record Parts(
       LeasePoller watch,
@@ -87,7 +92,8 @@ final class LeaderElection extends AbstractBehavior<LeaderElection.Message> {
       BlockingCall<RequestDirectory> lastEnded,
       Behavior<CoordinatorCommand> coordinator,
       Consumer<ActorRef<CoordinatorCommand>> serving,
-      Consumer<String> standing) {}
+      Consumer<String> standing,
+      Supplier<OptionalLong> pendingWrite) {}
 
   /** The process in which the election runs. */
   interface Host {
@@ -122,6 +128,8 @@ final class LeaderElection extends AbstractBehavior<LeaderElection.Message> {
   /** True while the HTTP API serves requests. */
   private boolean answering;
 
+  private OptionalLong pendingWrite = OptionalLong.empty();
+  private Duration pendingSince = Duration.ZERO;
   private long polls;
   private String lastStatus = "";
 
@@ -170,6 +178,7 @@ final class LeaderElection extends AbstractBehavior<LeaderElection.Message> {
 
   private Behavior<Message> onPoll() {
     Duration asked = host.now();
+    requireWorkingDisk(asked);
     LeadershipState.LeaseAction leaseAction = leadership.leaseAction(host.seen(), asked);
     boolean askRecords = polls++ % POLLS_PER_RECORD_FETCH == 0;
     getContext()
@@ -178,6 +187,22 @@ final class LeaderElection extends AbstractBehavior<LeaderElection.Message> {
                 unchecked(() -> parts.watch().poll(leaseAction, askRecords)), host.blocking()),
             (result, failure) -> new Polled(asked, result, failure));
     return this;
+  }
+
+  /** Stops the node if its disk hangs. The lease goes first, since stopping may hang as well. */
+  private void requireWorkingDisk(Duration now) {
+    OptionalLong write = parts.pendingWrite().get();
+    if (write.isEmpty() || !write.equals(pendingWrite)) {
+      pendingWrite = write;
+      pendingSince = now;
+    } else if (now.minus(pendingSince).compareTo(DISK_HANGS_AFTER) >= 0) {
+      NodeStopException stop =
+          ended(
+              "a write of its audit log has hung for %d s: repair the disk"
+                  .formatted(DISK_HANGS_AFTER.toSeconds()));
+      parts.watch().leave();
+      throw stop;
+    }
   }
 
   /** Reads the journal on the blocking dispatcher, for a command to the coordinator. */

@@ -27,6 +27,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,7 @@ class LeaderElectionTest {
     Coordinators seen = MAJORITY;
     Duration skew = Duration.ZERO;
     String api = "";
+    OptionalLong pendingWrite = OptionalLong.empty();
     boolean active;
     boolean recordsDamaged;
     int clustersFormed;
@@ -82,7 +84,8 @@ class LeaderElectionTest {
                       () -> list("lastEnded"),
                       Behaviors.empty(),
                       coordinator -> api = OPEN,
-                      status -> api = status),
+                      status -> api = status,
+                      () -> pendingWrite),
                   this));
     }
 
@@ -436,5 +439,22 @@ class LeaderElectionTest {
     one.finish(late);
 
     assertThat(one.told()).singleElement().isInstanceOf(CoordinatorCommand.Serve.class);
+  }
+
+  @Test
+  void aLeaderWhoseDiskHangsHandsOverButOneWithABusyDiskDoesNot() {
+    for (int write = 1; write <= 3; write++) {
+      one.pendingWrite = OptionalLong.of(write);
+      one.round();
+      pass(LeaderElection.DISK_HANGS_AFTER.minusSeconds(1));
+      one.round();
+    }
+    assertThat(one.api).isEqualTo(OPEN);
+
+    pass(Duration.ofSeconds(1));
+    restarts(one, one::poll, "repair the disk");
+    two.round();
+
+    assertThat(two.api).isEqualTo(OPEN);
   }
 }
