@@ -51,6 +51,7 @@ final class NodeSystems {
   private final Ring ring;
   private final Clock clock;
   private final JournalSetup journal;
+  private final MemberCrashes crashes;
   private final Optional<SharedNode> shared = SharedNode.current();
 
   NodeSystems(NodeConfig config, NodeKeys keys, Clock clock, JournalSetup journal) {
@@ -59,6 +60,7 @@ final class NodeSystems {
     this.ring = keys.ring();
     this.clock = clock;
     this.journal = journal;
+    this.crashes = new MemberCrashes(clock);
   }
 
   /**
@@ -80,7 +82,7 @@ final class NodeSystems {
     } else {
       try (RejoiningCluster cluster = new RejoiningCluster(party -> member(party::apply))) {
         CompletableFuture<?> end =
-            endOf(start(guardian.apply(NodeTransport.through(cluster)), local, settings));
+            endOf(start(guardian.apply(NodeTransport.through(cluster, crashes)), local, settings));
         Readiness.report();
         cluster.rejoinUntil(end);
       }
@@ -99,7 +101,7 @@ final class NodeSystems {
         Behaviors.setup(
             context -> {
               cluster(settings).admit(context, forwarder, context.getSystem()::terminate);
-              return Behaviors.empty();
+              return crashes.counting();
             }),
         // A stopping member would print an unformatted warning for each connection.
         ConfigFactory.parseString("akka.stdout-loglevel = OFF"),

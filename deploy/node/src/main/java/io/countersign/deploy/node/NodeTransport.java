@@ -40,11 +40,12 @@ interface NodeTransport {
   }
 
   /** Returns the transport of a role whose cluster member is another actor system. */
-  static NodeTransport through(RejoiningCluster cluster) {
+  static NodeTransport through(RejoiningCluster cluster, MemberCrashes crashes) {
     return (guardian, part, rejoin) -> {
       ActorRef<SealedEnvelope> party = guardian.spawn(part.party(cluster), Post.PARTY);
       guardian.watch(party);
       cluster.deliverTo(party);
+      guardian.watch(guardian.spawn(crashes.alarm(), "cluster"));
     };
   }
 
