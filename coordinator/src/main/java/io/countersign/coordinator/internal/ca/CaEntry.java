@@ -43,13 +43,20 @@ public record CaEntry(Octets request, Octets der) {
       throw new IOException(what + ": " + Versions.unreadable(stored[0], VERSION));
     }
     int end = stored.length - HASH_BYTES;
-    if (end < HEAD_BYTES
-        || !Arrays.equals(hash(stored), Arrays.copyOfRange(stored, end, stored.length))) {
+    if (isDamaged(stored)) {
       throw new IOException(what + " is damaged: restore the CA database from a backup");
     }
     return new CaEntry(
         Octets.of(Arrays.copyOfRange(stored, 1, HEAD_BYTES)),
         Octets.of(Arrays.copyOfRange(stored, HEAD_BYTES, end)));
+  }
+
+  /** Returns true if an entry lacks its hash. A later version may have another form. */
+  static boolean isDamaged(byte[] stored) {
+    int end = stored.length - HASH_BYTES;
+    return end < HEAD_BYTES
+        || (stored[0] <= VERSION
+            && !Arrays.equals(hash(stored), Arrays.copyOfRange(stored, end, stored.length)));
   }
 
   /** Hashes all but the place of the hash. */

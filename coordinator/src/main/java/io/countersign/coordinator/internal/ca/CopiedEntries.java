@@ -21,19 +21,30 @@ record CopiedEntries(CaStorage storage, Inventory inventory, CertificateArchive 
   /** When the chain was stored, in milliseconds. It orders a key's chains. */
   private static final String CHAIN_TIME = "chaintime";
 
-  /** Returns a text that changes when someone else has changed the key's certificates. */
+  /**
+   * Returns a text that changes when someone else has changed the key's certificates, or damage is
+   * found.
+   */
   String generation(Ring.KeySet key) throws IOException {
-    return inventory.generation(Inventory.folderOf(key, CertificateType.X509))
+    return inventory.damageFound()
+        + " "
+        + inventory.generation(Inventory.folderOf(key, CertificateType.X509))
         + " "
         + inventory.generation(Inventory.folderOf(key, CertificateType.SSH));
   }
 
-  /** Returns the certificates that are not archived, in order. */
+  /** Returns the certificates that are neither archived nor known to be damaged, in order. */
   List<String> names(Ring.KeySet key) throws IOException {
     List<String> names = new ArrayList<>();
     for (CertificateType type : CertificateType.values()) {
+      String folder = Inventory.folderOf(key, type);
       storage.forEachName(
-          Inventory.folderOf(key, type), name -> names.add(CopyLine.nameOf(type, name)));
+          folder,
+          name -> {
+            if (!inventory.wasFoundDamaged(folder, name)) {
+              names.add(CopyLine.nameOf(type, name));
+            }
+          });
     }
     Collections.sort(names);
     return names;
@@ -41,8 +52,10 @@ record CopiedEntries(CaStorage storage, Inventory inventory, CertificateArchive 
 
   boolean has(Ring.KeySet key, String name) throws IOException {
     String folder = Inventory.folderOf(key, CopyLine.typeOf(name));
-    return !archive.filesWith(folder, CopyLine.entryOf(name)).isEmpty()
-        || storage.read(folder, CopyLine.entryOf(name)).isPresent();
+    String entry = CopyLine.entryOf(name);
+    return (!inventory.wasFoundDamaged(folder, entry)
+            && !archive.filesWith(folder, entry).isEmpty())
+        || inventory.live(folder, entry).filter(stored -> !CaEntry.isDamaged(stored)).isPresent();
   }
 
   /** Returns a stored certificate as a line for devices; empty if the entry is gone or damaged. */

@@ -63,6 +63,7 @@ final class FolderIndex {
       unreadable.add(name);
       return;
     }
+    unreadable.remove(name);
     newest.put(name, row.get());
     if (newest.size() == IndexSegment.ROWS) {
       IndexSegment full = IndexSegment.of(newest);

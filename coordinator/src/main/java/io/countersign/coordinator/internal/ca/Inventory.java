@@ -22,6 +22,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the certificates of all keys, and finds them through an index that it derives from them.
@@ -34,6 +36,7 @@ public final class Inventory {
   /** The name of the index's directory, within the journal's. */
   public static final String FOLDER = "inventory";
 
+  private static final Logger LOG = LoggerFactory.getLogger(Inventory.class);
   private static final int SERIAL_DIGITS_MAX = 64;
   private static final int PAGE_BYTES = 1024 * 1024;
 
@@ -54,6 +57,10 @@ public final class Inventory {
   /** Keeps a row from being dropped before its entry is written. */
   private final Object storing = new Object();
 
+  /** The entries that were found damaged and not yet replaced, each as folder and name. */
+  private final Set<List<String>> damaged = ConcurrentHashMap.newKeySet();
+
+  private final AtomicInteger damageFound = new AtomicInteger();
   private final AtomicInteger imports = new AtomicInteger();
   private volatile boolean stopped;
 
@@ -91,7 +98,29 @@ public final class Inventory {
     synchronized (storing) {
       index(folder).add(name, row(type, stored));
       storage.write(folder, name, stored);
+      damaged.remove(List.of(folder, name));
     }
+  }
+
+  /** Reads an entry of the storage, and notes any damage, so that a device's copy replaces it. */
+  Optional<byte[]> live(String folder, String name) throws IOException {
+    Optional<byte[]> stored = storage.read(folder, name);
+    if (stored.filter(CaEntry::isDamaged).isEmpty()) {
+      damaged.remove(List.of(folder, name));
+    } else if (damaged.add(List.of(folder, name))) {
+      damageFound.incrementAndGet();
+      LOG.warn("CA entry {}/{} is damaged: the devices are asked for their copies", folder, name);
+    }
+    return stored;
+  }
+
+  boolean wasFoundDamaged(String folder, String name) {
+    return damaged.contains(List.of(folder, name));
+  }
+
+  /** Returns how often a damaged entry was newly found. */
+  int damageFound() {
+    return damageFound.get();
   }
 
   /** Notes that entries were written to the storage in another way. */
@@ -113,7 +142,7 @@ public final class Inventory {
 
   /** Reads a certificate's entry. The storage comes first, because an entry moves from there. */
   Optional<byte[]> stored(String folder, String name) throws IOException {
-    Optional<byte[]> live = storage.read(folder, name);
+    Optional<byte[]> live = live(folder, name);
     return live.isPresent()
         ? live
         : archive.copies(folder, name).stream().findFirst().map(Octets::toByteArray);
@@ -126,6 +155,11 @@ public final class Inventory {
 
   private static CaEntry decoded(String folder, String name, byte[] stored) throws IOException {
     return CaEntry.decode("CA entry " + folder + "/" + name, stored);
+  }
+
+  private Optional<CaEntry> unarchived(String folder, String name) throws IOException {
+    Optional<byte[]> stored = live(folder, name);
+    return stored.isEmpty() ? Optional.empty() : Optional.of(decoded(folder, name, stored.get()));
   }
 
   private Optional<CaEntry> bySerial(String folder, String name) throws IOException {
@@ -204,9 +238,7 @@ public final class Inventory {
           return;
         }
         Optional<CaEntry> entry =
-            query.serials().isEmpty()
-                ? CaEntry.read(storage, folder, name)
-                : bySerial(folder, name);
+            query.serials().isEmpty() ? unarchived(folder, name) : bySerial(folder, name);
         page.pass(name, matching(folder, name, entry, query));
       }
     } while (names.size() > page.limit);
@@ -315,7 +347,7 @@ public final class Inventory {
         name -> {
           requireRunning();
           if (!known.test(name)) {
-            storage.read(folder, name).ifPresent(stored -> index.add(name, row(type, stored)));
+            live(folder, name).ifPresent(stored -> index.add(name, row(type, stored)));
           }
         });
     compared.put(folder, state);

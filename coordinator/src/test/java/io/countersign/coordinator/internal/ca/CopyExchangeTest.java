@@ -1,6 +1,7 @@
 package io.countersign.coordinator.internal.ca;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.coordinator.Rings;
 import io.countersign.protocol.engine.Engines;
@@ -173,6 +174,27 @@ class CopyExchangeTest implements CopyParties {
     assertThat(standing()).isEqualTo(CopyStanding.NONE);
     assertThat(listed()).isEqualTo(before);
     assertThat(database.chain(KEY)).isPresent();
+  }
+
+  @Test
+  void anEntryThatASearchFindsDamagedComesBackFromADevice() throws IOException {
+    issue(7, 2040);
+    issue(8, 2040);
+    List<Octets> before = listed();
+    assertThat(standing()).isEqualTo(CopyStanding.NONE);
+    Path entry =
+        folder
+            .resolve("first/ca")
+            .resolve(Inventory.folderOf(KEY, CertificateType.X509))
+            .resolve("7");
+    byte[] stored = Files.readAllBytes(entry);
+    stored[stored.length / 2] ^= 1;
+    Files.write(entry, stored);
+
+    assertThatThrownBy(this::listed).hasMessageContaining("is damaged");
+
+    assertThat(standing()).isEqualTo(CopyStanding.NONE);
+    assertThat(listed()).isEqualTo(before);
   }
 
   @Test
