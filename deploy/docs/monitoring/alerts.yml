@@ -378,7 +378,7 @@ groups:
       - alert: CountersignServiceFailing
         expr: |
           sum by (cluster, instance, outcome) (
-            increase(countersign_service_calls_total{outcome=~"busy|unavailable|audit-unavailable|no-space"}[10m])
+            increase(countersign_service_calls_total{outcome=~"busy|unavailable|audit-unavailable|audit-quota|no-space"}[10m])
           ) > 5
         for: 5m
         labels: {severity: warning}

@@ -10,6 +10,7 @@ import io.countersign.protocol.log.NodeLog;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.keys.KeyEvent;
 import java.io.Closeable;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Path;
@@ -41,6 +42,9 @@ public final class Audit implements Closeable {
   /** The outcome of a call that could not be logged. */
   public static final String UNAVAILABLE = "audit-unavailable";
 
+  /** The outcome of a call whose caller has used its part of a nearly full disk. */
+  static final String OVER_QUOTA = "audit-quota";
+
   private static final Logger LOG = LoggerFactory.getLogger(Audit.class);
   private static final int MAX_WAITING = 16_384;
   private static final int MAX_CHARS = 200;
@@ -53,6 +57,7 @@ public final class Audit implements Closeable {
   private final Usage usage;
   private final RefusalLimiter refusalLimiter = new RefusalLimiter();
   private final Denials denials = new Denials();
+  private final DiskQuotas quotas = new DiskQuotas();
   private final AtomicReference<@Nullable Halt> halt = new AtomicReference<>();
   private final Clock clock;
 
@@ -106,12 +111,27 @@ public final class Audit implements Closeable {
    */
   public static Audit start(
       NodeLog log, Path logFolder, Path folder, String node, AuditSettings settings, Clock clock) {
+    return start(log, logFolder, folder, node, settings, clock, logFolder.toFile());
+  }
+
+  /** Starts with another source of the disk's free and total space. */
+  static Audit start(
+      NodeLog log,
+      Path logFolder,
+      Path folder,
+      String node,
+      AuditSettings settings,
+      Clock clock,
+      File disk) {
     Segments segments = new Segments(logFolder);
     Optional<Forwarder> forwarder =
         settings
             .collector()
             .map(to -> new Forwarder(segments, folder, to, node, SyslogRound.Watch.USUAL));
     Audit audit = new Audit(log, segments, forwarder, clock);
+    Runnable measure = () -> audit.quotas.measured(disk.getUsableSpace(), disk.getTotalSpace());
+    measure.run();
+    audit.repeat(1, measure);
     audit.repeat(60, audit::sumUp);
     audit.repeat(1, audit::resume);
     forwarder.ifPresent(one -> audit.repeat(1, () -> one.forward(log.head().n())));
@@ -132,6 +152,10 @@ public final class Audit implements Closeable {
 
   /** Completes once the entry is synced, on the log's thread, so dependent steps must be short. */
   public CompletableFuture<Void> record(LogEntry entry) {
+    return record(entry, () -> {});
+  }
+
+  private CompletableFuture<Void> record(LogEntry entry, Runnable onSynced) {
     CompletableFuture<Void> synced = new CompletableFuture<>();
     var unused =
         committer
@@ -139,6 +163,7 @@ public final class Audit implements Closeable {
             .whenComplete(
                 (written, failure) -> {
                   if (failure == null) {
+                    onSynced.run();
                     synced.complete(null);
                   } else {
                     synced.completeExceptionally(unwritable(failure));
@@ -212,13 +237,23 @@ public final class Audit implements Closeable {
   public CompletableFuture<Void> call(
       String caller, String op, String outcome, long bytes, Map<String, Object> details) {
     usage.count(caller, op, outcome.equals(OK), bytes);
-    if (denials.omits(caller, op, outcome)) {
+    if (denials.omits(caller, op, outcome, quotas.isExceededBy(caller))) {
       return CompletableFuture.completedFuture(null);
     }
     Map<String, Object> body = new HashMap<>(details);
     body.replaceAll((key, value) -> value instanceof String text ? cut(text) : value);
     body.putAll(Map.of("caller", caller, "op", op, "outcome", outcome, "bytes", bytes));
-    return record(LogEntry.of("call", body));
+    return record(LogEntry.of("call", body), () -> quotas.charge(caller, body));
+  }
+
+  /** Refuses a caller who would fill the log's disk. */
+  public void requireQuota(String caller) {
+    if (quotas.isExceededBy(caller)) {
+      throw new ServiceException(
+          429,
+          OVER_QUOTA,
+          "the audit log's disk is nearly full, and this caller has used its part: ask the service's operators to free some space");
+    }
   }
 
   private static String cut(String text) {

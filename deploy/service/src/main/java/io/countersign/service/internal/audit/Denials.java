@@ -16,18 +16,19 @@ final class Denials {
   static final int PER_CALLER = 100;
 
   /** These calls return nothing but their refusal. A failed decryption is never left out. */
-  private static final Set<String> OUTCOMES = Set.of("denied", "bad-request", "too-large");
+  private static final Set<String> OUTCOMES =
+      Set.of("denied", "bad-request", "too-large", Audit.OVER_QUOTA);
 
   private final Map<String, Integer> written = new HashMap<>();
   private final Map<String, Map<String, Long>> omitted = new TreeMap<>();
 
   /** Returns true if the call was counted, and is to get no entry of its own. */
-  boolean omits(String caller, String op, String outcome) {
+  boolean omits(String caller, String op, String outcome, boolean overQuota) {
     if (!OUTCOMES.contains(outcome)) {
       return false;
     }
     synchronized (this) {
-      if (written.getOrDefault(caller, 0) < PER_CALLER) {
+      if (!overQuota && written.getOrDefault(caller, 0) < PER_CALLER) {
         written.merge(caller, 1, Integer::sum);
         return false;
       }

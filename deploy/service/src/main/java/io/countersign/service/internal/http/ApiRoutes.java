@@ -127,7 +127,7 @@ record ApiRoutes(LifeCycle service, Audit audit, Metrics metrics) {
     Credentials credentials = Credentials.parse(call.body().read());
     try {
       Issued issued = logon.apply(credentials);
-      entry.by(issued.session());
+      entry.admit(issued.session());
       return Reply.json(issued.toJson());
     } catch (ServiceException e) {
       audit.logonFailed(credentials.name(), call.caller(), e);
@@ -157,7 +157,7 @@ record ApiRoutes(LifeCycle service, Audit audit, Metrics metrics) {
   private static Caller caller(WebRoute.Call call, CallEntry entry, Unsealed unsealed) {
     String proof = call.header().apply(CallProof.HEADER).orElse(null);
     Session session = unsealed.logon().verify(token(call), peer(call), proof);
-    entry.by(session);
+    entry.admit(session);
     return session.caller();
   }
 

@@ -51,6 +51,12 @@ final class CallEntry {
     return result instanceof Result.Pending ? "pending" : Audit.OK;
   }
 
+  /** Names the caller, and refuses one who would fill the audit log's disk. */
+  void admit(Session session) {
+    by(session);
+    audit.requireQuota(session.caller().name());
+  }
+
   void by(Session session) {
     caller = session.caller().name();
     details.put("session", session.id());

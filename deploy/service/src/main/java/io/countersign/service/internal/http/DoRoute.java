@@ -151,7 +151,7 @@ final class DoRoute implements DirectRoute {
       String token = ApiRoutes.bearer(header("Authorization"));
       Session session =
           admission.unsealed().logon().verify(token, peer, header(CallProof.HEADER).orElse(null));
-      entry.by(session);
+      entry.admit(session);
       Operations operations = admission.unsealed().operations();
       return request.getUri().rawQueryString().isPresent()
           ? raw(session, operations)

@@ -21,6 +21,7 @@ import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.service.internal.ServiceException;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -388,11 +389,12 @@ class AuditTest {
   @Test
   void aCallersDenialsGetEntriesAgainInTheNextPeriod() {
     Denials denials = new Denials();
-    IntStream.range(0, Denials.PER_CALLER).forEach(i -> denials.omits("local:a", "do", "denied"));
-    assertThat(denials.omits("local:a", "do", "bad-request")).isTrue();
+    IntStream.range(0, Denials.PER_CALLER)
+        .forEach(i -> denials.omits("local:a", "do", "denied", false));
+    assertThat(denials.omits("local:a", "do", "bad-request", false)).isTrue();
 
     assertThat(denials.sumUp()).hasSize(1);
-    assertThat(denials.omits("local:a", "do", "denied")).isFalse();
+    assertThat(denials.omits("local:a", "do", "denied", false)).isFalse();
     assertThat(denials.sumUp()).isEmpty();
   }
 
@@ -407,5 +409,37 @@ class AuditTest {
     List<String> lines = audit.tail(1000);
     assertThat(lines).filteredOn(line -> line.contains("call-refused")).hasSize(10);
     assertThat(lines.get(0)).contains("logon:wrong=9990");
+  }
+
+  @Test
+  void onANearlyFullDiskOnlyTheCallerWhoFillsItIsRefusedAndWithoutEntries() throws IOException {
+    File disk =
+        new File("disk") {
+          private static final long serialVersionUID = 1;
+
+          @Override
+          public long getUsableSpace() {
+            return 300_000;
+          }
+
+          @Override
+          public long getTotalSpace() {
+            return 1L << 40;
+          }
+        };
+    try (Audit audit =
+        Audit.start(log, logFolder(), folder, "one", AuditSettings.LOCAL, CLOCK, disk)) {
+      audit.requireQuota("local:a");
+      IntStream.range(0, 600)
+          .mapToObj(i -> audit.call("local:a", "keys", Audit.OK, 0, Map.of()))
+          .toList()
+          .forEach(Audit::await);
+      long head = log.head().n();
+
+      assertThatThrownBy(() -> audit.requireQuota("local:a")).hasMessageContaining("nearly full");
+      Audit.await(audit.call("local:a", "keys", Audit.OVER_QUOTA, 0, Map.of()));
+      assertThat(log.head().n()).isEqualTo(head);
+      audit.requireQuota("local:b");
+    }
   }
 }
