@@ -171,6 +171,7 @@ confined() {
     for want in '^Uid:\s10001\s' '^CapBnd:\s0+$' '^NoNewPrivs:\s1' '^Seccomp:\s2' '^Max core file size +0 +0 ' '^\S+ / \S+ ro,'; do
       has_line -E "$want" <<<"$status" || fail "$container lacks $want: $status"
     done
+    has_line -aF -e -Dcountersign.apart=/node/home "/proc/$(java_of "$container")/cmdline" || fail "$container can read the other nodes' secrets"
     [[ $container != *device* ]] || has_line -E '^VmLck:.*[1-9]' <<<"$status" || fail "$container has locked no memory"
   done
   stage "the nodes have no root, capabilities or writable image, and the devices have locked memory"

@@ -13,7 +13,7 @@ root="$work/root"
 mkdir -p "$root" "$work/packages"
 
 # What Java, libcrypto and the scripts need; ca-certificates are not among it, for a node trusts the ring's record alone.
-packages="base-files busybox libc6 libgcc-s1 libstdc++6 zlib1g tzdata netbase"
+packages="base-files busybox libc6 libgcc-s1 libstdc++6 zlib1g tzdata netbase perl-base libcrypt1"
 if [ -n "$(apt-cache madison libssl3t64 2>/dev/null)" ]; then ssl=libssl3t64; else ssl=libssl3; fi
 packages="$packages libsodium23 $ssl $(apt-cache depends --important "$ssl" | sed -n 's/^ *\(Pre\)\?Depends: \([a-z0-9]\)/\2/p')"
 (cd "$work/packages" && apt-get download $(printf '%s\n' $packages | sort -u) >/dev/null)
@@ -32,6 +32,7 @@ tar -xzf "$tarball" -C "$root/opt/countersign" --strip-components 1
 rm "$root"/opt/countersign/tools/deploy-lab-*.jar
 busybox=$(find "$root" -type f -path '*/bin/busybox')
 for applet in $("$busybox" --list); do [ -e "$root/bin/$applet" ] || ln -s "${busybox#"$root"}" "$root/bin/$applet"; done
+[ -e "$root/bin/perl" ] || ln -s /usr/bin/perl "$root/bin/perl"
 install -m 755 "$(dirname "$0")/site-node.sh" "$root/bin/site-node"
 chmod 1777 "$root/tmp"
 printf 'root:x:0:0::/:/none\ncountersign:x:10001:10001::/node:/none\n' >"$root/etc/passwd"

@@ -52,6 +52,8 @@ run() {
   [ -d "$site$suffix" ] || refuse "there is no $site$suffix: if this site has no $ROLE, remove this container"
   # shellcheck disable=SC3045 # BusyBox has it. No core file may have shares.
   ulimit -c 0
+  # The nodes share the volume, so the launcher closes it to each, except for what is its own. The image has no locale for Perl.
+  export COUNTERSIGN_KEEP_APART="${COUNTERSIGN_KEEP_APART-$COUNTERSIGN_HOME}" PERL_BADLANG=0
   exec countersign node run --conf "$site$suffix/node.conf"
 }
 
