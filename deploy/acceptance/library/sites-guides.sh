@@ -51,7 +51,8 @@ upgrade_site() {
   await 'fra] sudo apt install' "$1" 'nodes still run the former build' >/dev/null
   follow 'node software' "$1"
   has_line "$2" "$(output 'node software' "$1")" || fail "$1 has installed another build than the ring approved"
-  # The nodes go on although their jars are gone.
+  ! has_line WARNING "$(output 'fra] sudo apt install' "$1")" || fail "the package objects to restarting $1"
+  on "$1" "cd /proc/\$(systemctl show -P MainPID countersign@$1) && test ! -e root/usr/lib/countersign/lib/zz-next.jar" || fail "the running device of $1 sees the new jars"
   ! is_full || ask "across-restart-$1"
   journal=$(on "$1" "journalctl -u 'countersign@*'")
   ! has_line -E 'NoClassDefFound|NoSuchFile|ZipException' <<<"$journal" || fail "a node of $1 missed its jars: $journal"

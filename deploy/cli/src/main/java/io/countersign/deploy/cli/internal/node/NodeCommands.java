@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.node;
 
 import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.admin.internal.update.RestartCheck;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.member.ConfigureCommand;
 import io.countersign.deploy.cli.internal.member.InstallCommand;
@@ -24,7 +25,9 @@ import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -115,9 +118,19 @@ public final class NodeCommands {
             + " the new hash to heartbeat.software on their sources."
       },
       mixinStandardHelpOptions = true)
-  int software() throws IOException {
-    Console.print(SoftwareHash.ofThisProcess().hex());
-    return ExitCode.DONE.code();
+  int software(
+      @Option(
+              names = "--conf",
+              paramLabel = "FILE",
+              description =
+                  "Exit with 5 if the ring has not approved this build, or too few devices listen to restart this node. Repeatable.")
+          @Nullable List<Path> confs)
+      throws IOException {
+    String hash = SoftwareHash.ofThisProcess().hex();
+    Console.print(hash);
+    List<String> objections = confs == null ? List.of() : RestartCheck.objections(confs, hash);
+    objections.forEach(one -> Console.say("WARNING: " + one));
+    return (objections.isEmpty() ? ExitCode.DONE : ExitCode.CANNOT_SUCCEED).code();
   }
 
   @Command(
