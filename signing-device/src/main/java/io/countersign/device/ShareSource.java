@@ -2,6 +2,7 @@ package io.countersign.device;
 
 import io.countersign.device.internal.check.PauseFile;
 import io.countersign.protocol.engine.VaultKey;
+import io.countersign.protocol.internal.token.TokenState;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -36,6 +37,14 @@ public interface ShareSource {
   default Optional<PauseFile> pauseFile() {
     return Optional.empty();
   }
+
+  /** Returns the last known state of the device's token, without waiting. The type is internal. */
+  default Optional<TokenState> token() {
+    return Optional.empty();
+  }
+
+  /** Has the device's token open the passphrase now, if there is a token. */
+  default void requireToken() throws IOException {}
 
   /** Returns the directory for copies of certificates. A device without one keeps none. */
   default Optional<Path> copies() {

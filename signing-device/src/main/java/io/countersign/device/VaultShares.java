@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.internal.token.ProtectedFiles;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.Restoration;
 import io.countersign.protocol.reshare.internal.ReshareMessage.Source;
@@ -103,13 +104,15 @@ final class VaultShares implements ReshareStorage {
 
   @Override
   public void writeContinuityKey(String name, byte[] pem) throws IOException {
-    DurableFiles.replace(folder().resolve(name + CONTINUITY), pem);
+    ProtectedFiles.replace(folder().resolve(name + CONTINUITY), pem);
   }
 
   @Override
   public Optional<byte[]> continuityKey(String name) throws IOException {
     Path file = folder().resolve(name + CONTINUITY);
-    return Files.exists(file) ? Optional.of(files().read(file)) : Optional.empty();
+    return Files.exists(file)
+        ? Optional.of(ProtectedFiles.open(file, files().read(file)))
+        : Optional.empty();
   }
 
   @Override

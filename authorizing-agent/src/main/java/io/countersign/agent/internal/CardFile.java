@@ -5,6 +5,7 @@ import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.io.KeyStores;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.internal.token.ProtectedFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -126,7 +127,7 @@ public final class CardFile {
     if (Files.size(file) > MAX_BYTES) {
       throw new IOException(Files.size(file) + " bytes, at most " + MAX_BYTES);
     }
-    return Files.readAllBytes(file);
+    return ProtectedFiles.open(file, Files.readAllBytes(file));
   }
 
   static CardException damaged(Path file, Exception e) {

@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.internal.token.ProtectedFiles;
 import java.io.IOException;
 import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
@@ -94,7 +95,11 @@ record FileLocation(Path path, SealedCard.Cost cost) implements CardLocation {
   private static void replace(Path file, byte[] content) throws IOException {
     Path temporary = FileAccess.temporaryFile(file.resolveSibling(""));
     try {
-      DurableFiles.replace(temporary, content);
+      if (ProtectedFiles.isEncrypted(file)) {
+        ProtectedFiles.replace(temporary, content);
+      } else {
+        DurableFiles.replace(temporary, content);
+      }
       DurableFiles.move(temporary, file);
     } finally {
       Files.deleteIfExists(temporary);

@@ -3,6 +3,7 @@ package io.countersign.agent.internal;
 import io.countersign.agent.CardException;
 import io.countersign.protocol.engine.internal.Cryptoki;
 import io.countersign.protocol.internal.text.Printable;
+import io.countersign.protocol.internal.token.Token;
 import java.io.File;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -22,7 +23,7 @@ import java.util.stream.Collectors;
  * A PKCS#11 URI (RFC 7512). An unknown attribute is refused, because ignoring it could select
  * another token. No message quotes the URI, which may hold a PIN by mistake.
  */
-record TokenUri(Path library, Map<String, String> attributes) {
+public record TokenUri(Path library, Map<String, String> attributes) {
   static final String MODULE_VARIABLE = "COUNTERSIGN_PKCS11_MODULE";
 
   private static final String SCHEME = "pkcs11:";
@@ -60,6 +61,17 @@ record TokenUri(Path library, Map<String, String> attributes) {
           "the PKCS#11 library needs an absolute path without \", \\, $ or control characters");
     }
     return new TokenUri(Path.of(module), Map.copyOf(attributes));
+  }
+
+  /** Parses the URI of a key that protects a node's secrets. */
+  public static Token ofKey(String text, Map<String, String> environment) {
+    if (!isOne(text)) {
+      throw new CardException("a token needs a URI such as pkcs11:token=LABEL?module-path=FILE");
+    }
+    TokenUri uri = parse(text, System.getenv().getOrDefault(MODULE_VARIABLE, ""));
+    Map<String, String> selector = new HashMap<>(uri.attributes);
+    selector.keySet().removeAll(List.of("object", "module-path"));
+    return new Token(uri.modulePath(), selector, uri.object(), environment);
   }
 
   private static void add(Map<String, String> attributes, String[] pair) {
@@ -148,14 +160,7 @@ record TokenUri(Path library, Map<String, String> attributes) {
   }
 
   boolean matches(Cryptoki.Token token) {
-    return allows("token", token.label())
-        && allows("serial", token.serial())
-        && allows("manufacturer", token.manufacturer())
-        && allows("model", token.model());
-  }
-
-  private boolean allows(String attribute, String value) {
-    return attributes.getOrDefault(attribute, value).equals(value);
+    return token.matches(attributes);
   }
 
   private static String list(List<Cryptoki.Token> tokens) {

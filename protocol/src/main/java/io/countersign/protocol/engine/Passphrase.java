@@ -1,8 +1,12 @@
 package io.countersign.protocol.engine;
 
+import io.countersign.protocol.internal.token.ProtectedFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +76,27 @@ public final class Passphrase implements AutoCloseable {
   /** Returns true if it has no bytes. */
   public boolean isEmpty() {
     return length == 0;
+  }
+
+  /** Returns the present passphrase and then each former one, as copies that the caller closes. */
+  List<Passphrase> parts() {
+    ByteBuffer mark = StandardCharsets.US_ASCII.encode(ProtectedFiles.FORMER);
+    List<Passphrase> parts = new ArrayList<>();
+    int start = 0;
+    for (int at = 1; at + mark.limit() < length; at++) {
+      if (at > start && bytes.slice(at, mark.limit()).equals(mark)) {
+        parts.add(part(start, at));
+        start = at + mark.limit();
+      }
+    }
+    parts.add(part(start, length));
+    return parts;
+  }
+
+  private Passphrase part(int start, int end) {
+    Passphrase part = new Passphrase(end - start);
+    part.bytes.put(0, bytes, start, end - start);
+    return part;
   }
 
   int length() {

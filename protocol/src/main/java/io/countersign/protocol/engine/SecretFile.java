@@ -1,5 +1,6 @@
 package io.countersign.protocol.engine;
 
+import io.countersign.protocol.internal.token.ProtectedFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -8,11 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 
 /**
  * Reads files that hold a secret: keys, passphrases, PINs and passwords. A file may be a pipe. The
  * returned array is the only copy in this process, whereas the JDK's readers leave one in a cached
- * buffer outside the heap (I1).
+ * buffer outside the heap (I1). {@link #read} and {@link #firstLine} also open a file that a token
+ * protects.
  */
 public final class SecretFile {
   /** Longest file of a passphrase, PIN or password, in bytes. */
@@ -33,7 +36,7 @@ public final class SecretFile {
    * @throws IOException if it cannot be read or has more than 65536 bytes
    */
   public static byte[] read(Path file) throws IOException {
-    return copied(MAX_BYTES + 1, work -> fill(file, work, MAX_BYTES));
+    return copied(MAX_BYTES + 1, work -> decrypted(file, work, MAX_BYTES));
   }
 
   /** As {@link #read}, but text with a byte-order mark comes as UTF-8 without the mark. */
@@ -56,7 +59,7 @@ public final class SecretFile {
    * its length.
    */
   static int firstLine(Path file, ByteBuffer work) throws IOException {
-    int size = toUtf8(file, work, fill(file, work, MAX_LINE_BYTES));
+    int size = toUtf8(file, work, decrypted(file, work, MAX_LINE_BYTES));
     int length = 0;
     while (length < size && work.get(length) != '\n' && work.get(length) != '\r') {
       length++;
@@ -80,6 +83,19 @@ public final class SecretFile {
         work.put(i, (byte) 0);
       }
     }
+  }
+
+  private static int decrypted(Path file, ByteBuffer work, int maxBytes) throws IOException {
+    int size = fill(file, work, maxBytes);
+    if (!ProtectedFiles.isEncrypted(work.slice(0, size))) {
+      return size;
+    }
+    byte[] stored = new byte[size];
+    work.get(0, stored);
+    byte[] secret = ProtectedFiles.open(file, stored);
+    work.put(0, secret);
+    Arrays.fill(secret, (byte) 0);
+    return secret.length;
   }
 
   private static int fill(Path file, ByteBuffer work, int maxBytes) throws IOException {

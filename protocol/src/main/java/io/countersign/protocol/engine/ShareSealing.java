@@ -2,6 +2,8 @@ package io.countersign.protocol.engine;
 
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import io.countersign.protocol.thresholdrsa.SecretInteger;
+import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Encryption of key shares at rest (I1). scrypt derives a vault key from a passphrase, and
@@ -19,9 +21,14 @@ public final class ShareSealing {
   public static VaultKey newVault(Passphrase passphrase, ScryptCost cost, SecretArithmetic engine) {
     requirePassphrase(passphrase);
     VaultHeader fresh = VaultHeader.fresh(cost);
-    return engine instanceof OpensslEngine openssl
-        ? OpensslVaultKey.create(fresh, passphrase, openssl)
-        : HeapVaultKey.create(fresh, passphrase, engine);
+    List<Passphrase> parts = passphrase.parts();
+    try {
+      return engine instanceof OpensslEngine openssl
+          ? OpensslVaultKey.create(fresh, parts.get(0), openssl)
+          : HeapVaultKey.create(fresh, parts.get(0), engine);
+    } finally {
+      parts.forEach(Passphrase::close);
+    }
   }
 
   /**
@@ -33,8 +40,50 @@ public final class ShareSealing {
    * @throws ShareFileException.NotReadable if it is not a share file or has an unknown version
    */
   public static VaultKey vaultOf(byte[] file, Passphrase passphrase, SecretArithmetic engine) {
+    return vaultUnderAny(file, passphrase, engine, UnaryOperator.identity());
+  }
+
+  /**
+   * Derives the key for new shares: that of a file's vault, or of a new vault if the file is still
+   * under a former passphrase. It fails as {@link #vaultOf} does.
+   */
+  public static VaultKey vaultBeside(byte[] file, Passphrase passphrase, SecretArithmetic engine) {
+    return vaultUnderAny(
+        file,
+        passphrase,
+        engine,
+        former -> {
+          former.close();
+          return newVault(passphrase, ScryptCost.DEFAULT, engine);
+        });
+  }
+
+  private static VaultKey vaultUnderAny(
+      byte[] file,
+      Passphrase passphrase,
+      SecretArithmetic engine,
+      UnaryOperator<VaultKey> ifFormer) {
     requirePassphrase(passphrase);
     VaultHeader header = ShareFile.parse(file).vault();
+    List<Passphrase> parts = passphrase.parts();
+    try {
+      for (int i = 0; ; i++) {
+        try {
+          VaultKey key = derive(header, parts.get(i), engine);
+          return i == 0 ? key : ifFormer.apply(key);
+        } catch (ShareFileException.WrongPassphrase wrong) {
+          if (i == parts.size() - 1) {
+            throw wrong;
+          }
+        }
+      }
+    } finally {
+      parts.forEach(Passphrase::close);
+    }
+  }
+
+  private static VaultKey derive(
+      VaultHeader header, Passphrase passphrase, SecretArithmetic engine) {
     return engine instanceof OpensslEngine openssl
         ? OpensslVaultKey.open(header, passphrase, openssl)
         : HeapVaultKey.open(header, passphrase, engine);

@@ -1,6 +1,9 @@
 package io.countersign.deploy.tls;
 
+import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.internal.io.KeyStores;
+import io.countersign.protocol.internal.token.ProtectedFiles;
+import io.countersign.protocol.internal.token.TokenException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -42,11 +45,14 @@ public final class TlsIdentity {
    */
   public static TlsIdentity read(Path keystore, Path passphraseFile) {
     char[] passphrase = Secrets.chars(passphraseFile);
-    try (InputStream in = Files.newInputStream(keystore)) {
+    try (InputStream in =
+        ProtectedFiles.isEncrypted(keystore)
+            ? new ByteArrayInputStream(SecretFile.read(keystore))
+            : Files.newInputStream(keystore)) {
       KeyStore store = KeyStore.getInstance("PKCS12");
       KeyStores.load(store, in, passphrase);
       return of(store, passphrase, keystore.toString());
-    } catch (FileSystemException | GeneralSecurityException e) {
+    } catch (FileSystemException | TokenException | GeneralSecurityException e) {
       throw new TlsException(keystore + " cannot be read: " + e.getMessage());
     } catch (IOException e) {
       throw new TlsException(

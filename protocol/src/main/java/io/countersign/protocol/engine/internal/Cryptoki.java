@@ -71,6 +71,7 @@ public final class Cryptoki {
   /** A function and its position in CK_FUNCTION_LIST. */
   enum Call {
     INITIALIZE(0),
+    FINALIZE(1),
     GET_SLOT_LIST(4),
     GET_TOKEN_INFO(6),
     SET_PIN(11),
@@ -84,8 +85,11 @@ public final class Cryptoki {
     FIND_OBJECTS_INIT(26),
     FIND_OBJECTS(27),
     FIND_OBJECTS_FINAL(28),
+    DECRYPT_INIT(33),
+    DECRYPT(34),
     SIGN_INIT(42),
     SIGN(43),
+    GENERATE_KEY_PAIR(59),
     DERIVE_KEY(62);
 
     private final int index;
@@ -98,6 +102,15 @@ public final class Cryptoki {
   /** A token's slot and the fields of its CK_TOKEN_INFO. */
   public record Token(
       long slot, String label, String manufacturer, String model, String serial, long flags) {
+    /** Returns true unless one of a URI's attributes names another token. */
+    public boolean matches(Map<String, String> attributes) {
+      return Map.of("token", label, "serial", serial, "manufacturer", manufacturer, "model", model)
+          .entrySet()
+          .stream()
+          .allMatch(
+              own -> attributes.getOrDefault(own.getKey(), own.getValue()).equals(own.getValue()));
+    }
+
     public boolean isInitialized() {
       return (flags & 0x400) != 0;
     }
@@ -258,6 +271,16 @@ public final class Cryptoki {
 
   private CryptokiSession open(Token token, long flags) {
     return new CryptokiSession(this, token.slot(), CKF_SERIAL_SESSION | flags);
+  }
+
+  /** Opens a session that can generate keys, which the caller closes. */
+  public CryptokiSession openForWriting(Token token) {
+    return open(token, CKF_RW_SESSION);
+  }
+
+  /** Frees what the module holds on its tokens, just before this process exits. */
+  public void end() {
+    call(Call.FINALIZE, Pointer.NULL);
   }
 
   long call(Call call, @Nullable Object... arguments) {

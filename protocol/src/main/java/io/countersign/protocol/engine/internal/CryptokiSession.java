@@ -9,11 +9,15 @@ import com.sun.jna.NativeLong;
 import com.sun.jna.Pointer;
 import com.sun.jna.ptr.NativeLongByReference;
 import io.countersign.protocol.engine.internal.Cryptoki.Call;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.security.ProviderException;
+import java.security.spec.RSAPublicKeySpec;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * A session with a PKCS#11 token, which fails as {@link Cryptoki} does. A login belongs to the
@@ -32,6 +36,21 @@ public final class CryptokiSession implements AutoCloseable {
   private static final long CKA_SENSITIVE = 0x103;
   private static final long CKA_VALUE_LEN = 0x161;
   private static final long CKA_EXTRACTABLE = 0x162;
+  private static final long CKA_PRIVATE = 2;
+  private static final long CKA_ENCRYPT = 0x104;
+  private static final long CKA_DECRYPT = 0x105;
+  private static final long CKA_SIGN = 0x108;
+  private static final long CKA_VERIFY = 0x10a;
+  private static final long CKA_MODULUS = 0x120;
+  private static final long CKA_MODULUS_BITS = 0x121;
+  private static final long CKA_PUBLIC_EXPONENT = 0x122;
+  private static final long CKM_RSA_PKCS_KEY_PAIR_GEN = 0;
+  private static final long CKM_RSA_PKCS_OAEP = 9;
+  private static final long CKM_SHA_1 = 0x220;
+  private static final long CKM_SHA256 = 0x250;
+  private static final long CKG_MGF1_SHA1 = 1;
+  private static final long CKG_MGF1_SHA256 = 2;
+  private static final long CKZ_DATA_SPECIFIED = 1;
   private static final long CKO_SECRET_KEY = 4;
   private static final long CKK_GENERIC_SECRET = 0x10;
   private static final long CKM_SHA256_RSA_PKCS = 0x40;
@@ -144,6 +163,96 @@ public final class CryptokiSession implements AutoCloseable {
 
   void destroy(long object) {
     require(module.call(Call.DESTROY_OBJECT, handle, word(object)));
+  }
+
+  /** Generates a lasting RSA key that decrypts, and cannot leave the token. */
+  public void generateRsa(String label, byte[] id, int bits) {
+    byte[] name = label.getBytes(StandardCharsets.UTF_8);
+    Map<Long, Object> shown =
+        Map.of(
+            CKA_TOKEN,
+            true,
+            CKA_LABEL,
+            name,
+            CKA_ID,
+            id,
+            CKA_ENCRYPT,
+            true,
+            CKA_VERIFY,
+            false,
+            CKA_MODULUS_BITS,
+            bits,
+            CKA_PUBLIC_EXPONENT,
+            new byte[] {1, 0, 1});
+    Map<Long, Object> hidden =
+        Map.of(
+            CKA_TOKEN,
+            true,
+            CKA_LABEL,
+            name,
+            CKA_ID,
+            id,
+            CKA_DECRYPT,
+            true,
+            CKA_SIGN,
+            false,
+            CKA_PRIVATE,
+            true,
+            CKA_SENSITIVE,
+            true,
+            CKA_EXTRACTABLE,
+            false);
+    try (CryptokiMemory memory = new CryptokiMemory()) {
+      require(
+          module.call(
+              Call.GENERATE_KEY_PAIR,
+              handle,
+              memory.struct(CKM_RSA_PKCS_KEY_PAIR_GEN, null, 0),
+              memory.template(shown),
+              word(shown.size()),
+              memory.template(hidden),
+              word(hidden.size()),
+              new NativeLongByReference(),
+              new NativeLongByReference()));
+    }
+  }
+
+  /** Returns true if the token says that a private key can be exported. */
+  public boolean canLeave(long key) {
+    return Arrays.equals(value(key, CKA_EXTRACTABLE), new byte[] {1});
+  }
+
+  /** Returns the public numbers of an RSA key, if the object shows them. */
+  public Optional<RSAPublicKeySpec> rsaNumbers(long key) {
+    BigInteger modulus = new BigInteger(1, value(key, CKA_MODULUS));
+    BigInteger exponent = new BigInteger(1, value(key, CKA_PUBLIC_EXPONENT));
+    return modulus.signum() == 0 || exponent.signum() == 0
+        ? Optional.empty()
+        : Optional.of(new RSAPublicKeySpec(modulus, exponent));
+  }
+
+  /** Decrypts with RSA-OAEP and an empty label, under SHA-1 or else SHA-256. */
+  public byte[] decryptOaep(long key, boolean sha1, byte[] ciphertext) {
+    try (CryptokiMemory memory = new CryptokiMemory()) {
+      Memory parameters =
+          memory.struct(
+              sha1 ? CKM_SHA_1 : CKM_SHA256,
+              sha1 ? CKG_MGF1_SHA1 : CKG_MGF1_SHA256,
+              CKZ_DATA_SPECIFIED,
+              null,
+              0);
+      require(
+          module.call(
+              Call.DECRYPT_INIT,
+              handle,
+              memory.struct(CKM_RSA_PKCS_OAEP, parameters, parameters.size()),
+              word(key)));
+      Memory plain = memory.zeros(MAX_VALUE_BYTES);
+      NativeLongByReference length = new NativeLongByReference(word(MAX_VALUE_BYTES));
+      require(
+          module.call(Call.DECRYPT, handle, ciphertext, word(ciphertext.length), plain, length));
+      return plain.getByteArray(0, length.getValue().intValue());
+    }
   }
 
   /** Begins a signature with RSASSA-PKCS1-v1_5 and SHA-256. */

@@ -24,8 +24,8 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * A device's own {@link ContinuityKeys}. They are stored in clear: each counts only together with
- * the identity key, and what matters is that an earlier copy of the folder lacks it.
+ * A device's own {@link ContinuityKeys}. Without a token they are stored in clear: each counts only
+ * together with the identity key, and what matters is that an earlier copy of the folder lacks it.
  */
 final class OwnContinuity {
 

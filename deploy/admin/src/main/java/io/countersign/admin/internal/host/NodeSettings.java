@@ -16,8 +16,8 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.guard.SatelliteOperators;
-import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.record.RingSites;
+import io.countersign.protocol.internal.token.ProtectedFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -197,7 +197,7 @@ public record NodeSettings(
   public static void copySecret(Path from, Path to) throws IOException {
     byte[] secret = SecretFile.read(from);
     try {
-      DurableFiles.replace(to, secret);
+      ProtectedFiles.replace(to, secret);
     } finally {
       Arrays.fill(secret, (byte) 0);
     }

@@ -14,6 +14,7 @@ import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.token.ProtectedFiles;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -52,7 +53,7 @@ public final class PartyFiles {
     if (brought.isPresent()) {
       byte[] pem = SecretFile.read(brought.get());
       try {
-        DurableFiles.replace(keys.resolve("identity.pem"), pem);
+        ProtectedFiles.replace(keys.resolve("identity.pem"), pem);
       } finally {
         Arrays.fill(pem, (byte) 0);
       }

@@ -6,6 +6,7 @@ import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.internal.token.ProtectedFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -64,7 +65,7 @@ public final class PartyKeys {
 
   private static void write(Path file, P256KeyPair pair) throws IOException {
     byte[] pem = pair.pkcs8Pem();
-    PrivateFiles.create(file, pem);
+    ProtectedFiles.create(file, pem);
     Arrays.fill(pem, (byte) 0);
   }
 
@@ -89,7 +90,7 @@ public final class PartyKeys {
     }
     line[passphrase.length] = '\n';
     try {
-      PrivateFiles.create(file, line);
+      ProtectedFiles.create(file, line);
     } finally {
       Arrays.fill(line, (byte) 0);
     }

@@ -1,0 +1,46 @@
+package io.countersign.deploy.cli.internal.options;
+
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.config.internal.TokenChoices;
+import io.countersign.protocol.internal.token.TokenChoice;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/** The options that name the token for a node's secrets. */
+public final class TokenOptions {
+  @Option(
+      names = "--token",
+      paramLabel = "pkcs11:URI",
+      description =
+          "Encrypt the node's secrets to a key on this token. It is made unless object= names an existing one.")
+  private String uri = "";
+
+  @Option(
+      names = "--token-pin-file",
+      paramLabel = "FILE",
+      description = "The token's PIN. The node keeps a copy.")
+  private Optional<Path> pinFile = Optional.empty();
+
+  @Option(
+      names = "--token-env",
+      paramLabel = "NAME=VALUE",
+      description = "A variable that the token's library needs. Repeat it for each.")
+  private Map<String, String> environment = new HashMap<>();
+
+  private Optional<TokenChoice> read = Optional.empty();
+
+  /** Returns the chosen token. The PIN is read only once, since its file may be a pipe. */
+  public Optional<TokenChoice> choice() {
+    if (uri.isEmpty() != pinFile.isEmpty() || (uri.isEmpty() && !environment.isEmpty())) {
+      throw new CommandFailure(ExitCode.LOCAL, "a token needs both --token and --token-pin-file");
+    }
+    if (read.isEmpty()) {
+      read = pinFile.map(file -> TokenChoices.of(uri, file, environment));
+    }
+    return read;
+  }
+}

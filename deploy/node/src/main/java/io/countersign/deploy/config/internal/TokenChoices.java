@@ -1,0 +1,35 @@
+package io.countersign.deploy.config.internal;
+
+import io.countersign.agent.internal.TokenUri;
+import io.countersign.deploy.tls.Secrets;
+import io.countersign.protocol.internal.token.TokenChoice;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Turns an operator's words into a {@link TokenChoice}. */
+public final class TokenChoices {
+  /** The variables by which well-known libraries find their tokens. */
+  private static final List<String> USUAL =
+      List.of("SOFTHSM2_CONF", "TPM2_PKCS11_STORE", "TPM2_PKCS11_TCTI", "P11_KIT_SERVER_ADDRESS");
+
+  private TokenChoices() {}
+
+  /**
+   * Parses the URI and reads the PIN.
+   *
+   * @param given variables for the token's library, beyond the usual ones of this process
+   */
+  public static TokenChoice of(String uri, Path pinFile, Map<String, String> given) {
+    Map<String, String> environment = new HashMap<>(System.getenv());
+    environment.keySet().retainAll(USUAL);
+    environment.putAll(given);
+    // The node has another working directory.
+    for (String path : List.of("SOFTHSM2_CONF", "TPM2_PKCS11_STORE")) {
+      environment.computeIfPresent(
+          path, (name, value) -> Path.of(value).toAbsolutePath().toString());
+    }
+    return new TokenChoice(TokenUri.ofKey(uri, environment), Secrets.octets(pinFile));
+  }
+}

@@ -1,0 +1,19 @@
+package io.countersign.protocol.internal.token;
+
+import java.util.Map;
+
+/**
+ * The way to an RSA key on a PKCS#11 token.
+ *
+ * @param module the absolute path of the token's library
+ * @param selector values for {@code token}, {@code serial}, {@code manufacturer} or {@code model}
+ * @param object the key's label
+ * @param environment the variables that the library needs
+ */
+public record Token(
+    String module, Map<String, String> selector, String object, Map<String, String> environment) {
+  public Token {
+    selector = Map.copyOf(selector);
+    environment = Map.copyOf(environment);
+  }
+}

@@ -1,0 +1,179 @@
+package io.countersign.protocol.internal.token;
+
+import com.sun.jna.Native;
+import io.countersign.protocol.engine.internal.SecretProcess;
+import io.countersign.protocol.internal.text.Causes;
+import java.io.ByteArrayInputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
+
+/**
+ * Calls a token through a {@link TokenChild}, with a time limit. Secrets pass only through pipes.
+ */
+final class TokenProcess {
+  private static final int MAX_ANSWER_BYTES = 256 * 1024;
+
+  /** Less than the stream's buffer, so that the child's filler takes the same way as the secret. */
+  private static final int CHUNK = 1024;
+
+  /** Any other variable could make a token work for a command, and not for the node's service. */
+  private static final Set<String> INHERITED = Set.of("PATH", "HOME", "LANG", "LC_ALL", "LC_CTYPE");
+
+  private final Token token;
+  private final byte[] pin;
+  private final String refusedBy;
+  private String description = "";
+
+  /**
+   * @param refusedBy the description of a token that must not get this PIN again, or empty
+   */
+  TokenProcess(Token token, byte[] pin, String refusedBy) {
+    this.token = token;
+    this.pin = pin;
+    this.refusedBy = refusedBy;
+  }
+
+  TokenKey key(boolean generate) throws IOException {
+    byte[] spki =
+        call(generate ? TokenChild.Task.FIND_OR_GENERATE : TokenChild.Task.FIND, new byte[0]);
+    return new TokenKey(token, description, TokenKey.SHA256, HexFormat.of().formatHex(spki));
+  }
+
+  /** Returns the wrapping key followed by the content. The caller wipes them. */
+  byte[] open(Envelope envelope) throws IOException {
+    return call(TokenChild.Task.OPEN, envelope.encoded());
+  }
+
+  private byte[] call(TokenChild.Task task, byte[] file) throws IOException {
+    Process child = start();
+    byte[] output = new byte[MAX_ANSWER_BYTES];
+    try {
+      FutureTask<Integer> exchange = new FutureTask<>(() -> exchange(child, task, file, output));
+      Thread thread = new Thread(exchange, "token-call");
+      thread.setDaemon(true);
+      thread.start();
+      return result(output, exchange.get(task.seconds, TimeUnit.SECONDS));
+    } catch (TimeoutException e) {
+      throw new TokenException(
+          TokenProblem.NO_ANSWER, "the token did not answer within " + task.seconds + " s");
+    } catch (ExecutionException | EOFException e) {
+      throw new TokenException(
+          TokenProblem.FAILED,
+          "the process that calls " + token.module() + " ended without an answer");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for the token");
+    } finally {
+      child.toHandle().destroyForcibly(); // The process's own method could wait for its streams.
+      Arrays.fill(output, (byte) 0);
+    }
+  }
+
+  private Process start() throws TokenException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(SecretProcess.JAVA_OPTIONS);
+    command.addAll(
+        List.of(
+            "-Xmx32m",
+            "-XX:+UseSerialGC",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:-UsePerfData",
+            "-Djna.platform.library.path="));
+    for (String name : System.getProperties().stringPropertyNames()) {
+      if (name.equals("java.io.tmpdir")
+          || name.equals("jna.tmpdir")
+          || name.startsWith("jna.boot.")) {
+        command.add("-D" + name + "=" + System.getProperty(name));
+      }
+    }
+    command.addAll(
+        List.of(
+            "-cp",
+            jarOf(TokenChild.class) + File.pathSeparator + jarOf(Native.class),
+            TokenChild.class.getName()));
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+    builder.environment().keySet().removeIf(name -> !INHERITED.contains(name));
+    builder.environment().putAll(token.environment());
+    try {
+      return builder.start();
+    } catch (IOException e) {
+      throw new TokenException(
+          TokenProblem.FAILED,
+          "the process that calls the token cannot start (" + Causes.of(e) + ")");
+    }
+  }
+
+  private static Path jarOf(Class<?> type) {
+    return Path.of(URI.create(type.getProtectionDomain().getCodeSource().getLocation().toString()));
+  }
+
+  /** Sends the request, and returns the length of the child's output. */
+  private int exchange(Process child, TokenChild.Task task, byte[] file, byte[] output)
+      throws IOException {
+    try (DataOutputStream out = new DataOutputStream(child.getOutputStream())) {
+      for (String text : List.of(task.name(), token.module(), token.object(), refusedBy)) {
+        out.writeUTF(text);
+      }
+      out.writeInt(token.selector().size());
+      for (Map.Entry<String, String> one : token.selector().entrySet()) {
+        out.writeUTF(one.getKey());
+        out.writeUTF(one.getValue());
+      }
+      for (byte[] bytes : List.of(pin, file)) {
+        out.writeInt(bytes.length);
+        out.write(bytes);
+      }
+    }
+    try (InputStream in = child.getInputStream()) {
+      int length = 0;
+      int read;
+      while ((read = in.read(output, length, Math.min(CHUNK, output.length - length))) > 0) {
+        length += read;
+      }
+      return length;
+    }
+  }
+
+  private byte[] result(byte[] output, int length) throws IOException {
+    byte[] mark = TokenChild.ANSWER.getBytes(StandardCharsets.US_ASCII);
+    int start =
+        IntStream.range(mark.length, length)
+            .filter(end -> Arrays.equals(output, end - mark.length, end, mark, 0, mark.length))
+            .findFirst()
+            .orElseThrow(EOFException::new);
+    DataInputStream in =
+        new DataInputStream(new ByteArrayInputStream(output, start, length - start));
+    String problem = in.readUTF();
+    description = in.readUTF();
+    byte[] result = new byte[in.readInt()];
+    in.readFully(result);
+    if (!problem.isEmpty()) {
+      throw new TokenException(
+          TokenProblem.valueOf(problem),
+          new String(result, StandardCharsets.UTF_8).replaceAll("\\p{C}", "?"),
+          description);
+    }
+    return result;
+  }
+}

@@ -1,0 +1,15 @@
+package io.countersign.protocol.internal.token;
+
+import java.util.Optional;
+
+/**
+ * The result of a running device's last call of its token.
+ *
+ * @param message the problem's cause and cure, or the empty string
+ */
+public record TokenState(TokenKey key, Optional<TokenProblem> problem, String message) {
+  /** Returns true if the call succeeded, however slowly. */
+  public boolean works() {
+    return problem.filter(one -> one != TokenProblem.SLOW).isEmpty();
+  }
+}

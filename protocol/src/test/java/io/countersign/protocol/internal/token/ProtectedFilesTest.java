@@ -1,0 +1,116 @@
+package io.countersign.protocol.internal.token;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.engine.internal.Cryptoki;
+import io.countersign.protocol.internal.io.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ProtectedFilesTest {
+  private static final byte[] SECRET = "CSTK is my secret".getBytes(StandardCharsets.UTF_8);
+
+  @TempDir private Path node;
+  @TempDir private Path hsm;
+
+  private Path write(String name) throws IOException {
+    Path file = Files.createDirectories(node.resolve("keys")).resolve(name);
+    ProtectedFiles.replace(file, SECRET);
+    return file;
+  }
+
+  private static void assertFails(Path file, TokenProblem problem) {
+    assertThatThrownBy(() -> SecretFile.read(file))
+        .isInstanceOfSatisfying(
+            TokenException.class, e -> assertThat(e.problem()).isEqualTo(problem));
+  }
+
+  @Test
+  void aFileOpensOnlyWithItsToken() throws Exception {
+    assertThat(SecretFile.read(write("plain"))).isEqualTo(SECRET);
+    SoftToken token = SoftToken.in(hsm);
+    Protection.enrol(node, token.choice(), "amber");
+    token.withdraw();
+    Path identity = write("identity.pem");
+    Path passphrase = write(ProtectedFiles.PASSPHRASE);
+    assertThat(Files.readString(identity, StandardCharsets.ISO_8859_1)).doesNotContain("secret");
+    ProtectedFiles.forget();
+    assertFails(identity, TokenProblem.ABSENT);
+
+    token.putBack();
+    assertThat(SecretFile.read(identity)).isEqualTo(SECRET);
+    assertThat(SecretFile.firstLine(passphrase)).isEqualTo(SECRET);
+
+    token.withdraw();
+    SoftToken.in(hsm)
+        .tool("--pin " + SoftToken.PIN + " -k --key-type rsa:2048 --label countersign-amber");
+    assertThat(SecretFile.read(identity)).as("a process keeps its identity").isEqualTo(SECRET);
+    assertFails(passphrase, TokenProblem.REPLACED);
+
+    byte[] whole = Files.readAllBytes(identity);
+    for (int at = Envelope.MAGIC_BYTES; at < whole.length; at++) {
+      byte[] flipped = whole.clone();
+      flipped[at] ^= 1;
+      for (byte[] bad : List.of(flipped, Arrays.copyOf(whole, at))) {
+        assertThatThrownBy(() -> ProtectedFiles.open(identity, bad))
+            .hasMessageContaining("damaged");
+      }
+    }
+  }
+
+  @Test
+  void aRefusedPinIsNotTriedAgainUntilItIsSaved() throws Exception {
+    SoftToken token = SoftToken.in(hsm);
+    token.tool("--pin " + SoftToken.PIN + " -k --key-type rsa:2048 --label countersign-amber");
+    TokenKey adopted = token.choice().prove("amber", false);
+    Protection.adopt(node, token.choice(), adopted);
+    Path file = write(ProtectedFiles.PASSPHRASE);
+    Path pin = Files.writeString(new TokenLogin(node, adopted).pinFile(), "later");
+    assertFails(file, TokenProblem.WRONG_PIN);
+
+    token.tool("--pin " + SoftToken.PIN + " --change-pin --new-pin later");
+    // Under another path only the note on disk tells of the refusal, as after a restart.
+    assertFails(
+        Files.createSymbolicLink(hsm.resolve("link"), node).resolve(node.relativize(file)),
+        TokenProblem.WRONG_PIN);
+    Files.writeString(pin, "later\r\n", StandardCharsets.UTF_16);
+    assertThat(SecretFile.read(file)).isEqualTo(SECRET);
+  }
+
+  @Test
+  void aKeyThatCanLeaveItsTokenIsRefused() throws Exception {
+    SoftToken token = SoftToken.in(hsm);
+    token.tool(
+        "--pin "
+            + SoftToken.PIN
+            + " -k --key-type rsa:2048 --extractable --label countersign-amber");
+    assertThatThrownBy(() -> Protection.enrol(node, token.choice(), "amber"))
+        .hasMessageContaining("can be exported");
+    assertThat(node).isEmptyDirectory();
+  }
+
+  @Test
+  void theLastTryIsNeverUsed() {
+    assertThatThrownBy(
+            () -> TokenChild.requireTries(new Cryptoki.Token(0, "", "", "", "", 0x20000)))
+        .hasMessageContaining("would lock");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "null", "{", "{'v':1,'keys':[null]}", "{'v':1,'keys':[{}]}"})
+  void aDamagedListNeverLeadsToAPlainFile(String json) throws IOException {
+    DurableFiles.create(
+        node.resolve(Protection.FILE), json.replace("'", "\"").getBytes(StandardCharsets.UTF_8));
+    assertThatThrownBy(() -> write("identity.pem")).hasMessageContaining("token.json is damaged");
+  }
+}
