@@ -1,5 +1,5 @@
 #!/bin/sh
-# A systemd.generator(7): hides from each unit the directories in which this host's other parties keep secrets.
+# A systemd.generator(7): hides from each unit the directories in which this host's other parties keep secrets, and shows it its token.
 # It runs at boot, and with 'systemctl enable' and 'daemon-reload'. keep-apart.pl also closes what appears later, and /proc.
 export LC_ALL=C
 output=$1
@@ -28,6 +28,7 @@ hide_nodes() {
   for other in "$nodes"/*; do
     if [ -f "$other/node.conf" ] && [ "$(realpath "$other/node.conf")" != "$(realpath -m "$2")" ] && ! names_node "$2" "${other##*/}"; then
       for folder in keys shares guard held console service journal log; do hide "$1" "$other/$folder"; done
+      hide "$1" "$other"/token-*.pin
       sed -nE 's/.*(pin|passphrase)-file"? *[=:] *"?(\/[^", }]*).*/\2/p' "$other/node.conf" | while read -r file; do
         mentions "$2" "$file" || hide "$1" "$file"
       done
@@ -47,7 +48,7 @@ Type=oneshot
 RemainAfterExit=yes
 ExecStart=systemctl daemon-reload
 UNIT
-for template in countersign countersign-serve; do
+for template in countersign countersign-serve countersign-backup; do
   mkdir -p "$output/$template@.service.d"
   printf '%s\n' '[Unit]' Wants=reload-for-countersign.service After=reload-for-countersign.service >"$output/$template@.service.d/mounts.conf"
 done
@@ -56,10 +57,49 @@ for enabled in /etc/systemd/system/multi-user.target.wants/countersign@*.service
   [ ! -h "$enabled" ] || [ -f "$nodes/$(basename "${enabled##*@}" .service)/node.conf" ] || : >"$output/countersign-unread"
 done
 
+# token_values FILE NAME: prints the paths that a token.json has under a name, which is a pattern.
+token_values() { head -c 65536 "$1" | grep -aoE "\"$2\" *: *\"/[^\"]*" | sed 's/.*"//'; }
+
+# token_paths FILE: prints the files and directories of a token's library: those that its variables name, or else its defaults.
+token_paths() {
+  token_values "$1" '[A-Z][A-Za-z0-9_]*'
+  if mentions "$1" libsofthsm2; then
+    { token_values "$1" SOFTHSM2_CONF | grep . || printf '%s\n' "$nodes/.config/softhsm2/softhsm2.conf" /etc/softhsm/softhsm2.conf; } | while read -r conf; do
+      [ -f "$conf" ] || continue
+      echo "$conf"
+      head -c 65536 "$conf" | sed -nE 's/^[[:space:]]*directories\.tokendir[[:space:]]*=[[:space:]]*([^#[:space:]]+).*/\1/p'
+    done
+  fi
+  if mentions "$1" tpm2_pkcs11 && ! mentions "$1" TPM2_PKCS11_STORE; then printf '%s\n' /etc/tpm2_pkcs11 "$nodes/.tpm2_pkcs11"; fi
+}
+
+# reach_tokens UNIT FILE...: lets a unit use the tokens that these files name. File permissions still apply, so the user gains no right.
+reach_tokens() {
+  settings=$output/$1.service.d
+  paths=
+  shift
+  for file; do
+    [ -f "$file" ] || continue
+    mkdir -p "$settings"
+    {
+      echo '[Service]'
+      # Any other library may need a TPM, or a device on USB or PCI.
+      if token_values "$file" module | grep -qvE '/(libsofthsm2|p11-kit-client)\.so$'; then echo PrivateDevices=no; fi
+      for path in $(token_paths "$file" | grep -axE '(/\.?[A-Za-z0-9_-][A-Za-z0-9._-]*)+/?'); do
+        paths=$paths:$path
+        [ -f "$path" ] || echo "ReadWritePaths=-$path"
+      done
+      echo "Environment=COUNTERSIGN_TOKEN_PATHS=${paths#:}"
+    } >>"$settings/token.conf"
+  done
+}
+
+reach_tokens countersign-backup@ "$nodes"/*/token.json
 for own in "$nodes"/*; do
   if [ -f "$own/node.conf" ]; then
     hide "countersign@${own##*/}" "$nodes"/rings/*/client* "$servers/rings" "$servers/joining" "$servers"/*/rings
     hide_nodes "countersign@${own##*/}" "$own/node.conf"
+    reach_tokens "countersign@${own##*/}" "$own/token.json"
   fi
 done
 # A backup holds the passphrase of the shares, so its unit gets the credentials that root gave to the nodes.

@@ -102,6 +102,8 @@ sub allow_node {
   allow(READ, $own, real("$own/../../software"));
   allow(USE, grep { -d } entries($own));
   allow_named(map { m{^/} ? $_ : "$own/$_" } $settings =~ m{["=:\s]((?:\.\.)?/[^\s",&\}]+)}g);
+  # The generator lists the files of the node's token.
+  allow_named(split /:/, $ENV{COUNTERSIGN_TOKEN_PATHS} // '');
   allow(READ, "$homes[0]/.postgresql") if $settings =~ /jdbc:/;
   relay_records($own) if $role =~ /^(heartbeat|satellite)$/ && parent($own) =~ m{/nodes$};
 }

@@ -57,7 +57,7 @@ final class RootLine {
   private static final Set<String> INSTALLING = Set.of("node install", "backup restore", "restore");
   private static final Pattern KEPT =
       Pattern.compile(
-          "--(home|conf|via|builds|to-file|to-credential|socket|console-.*|tls-.*|database-ca.*)");
+          "--(home|conf|via|builds|to-file|to-credential|socket|token-env|console-.*|tls-.*|database-ca.*)");
   private static final Pattern WRITTEN =
       Pattern.compile("--(.*out(put)?(-dir)?|card|store-only|into|to|plot|mirror|certificates)");
   private static final Pattern SECRET =
@@ -215,6 +215,10 @@ final class RootLine {
         run.export(UnitReport.VARIABLE, UnitReport.ofHost(place.home()).text());
       }
       exit = run.run(arguments(run), RelayedProcess::run);
+    }
+    // Also after a failure, because an interrupted move needs both tokens.
+    if ((name.equals("node protect") || parsed.hasMatchedOption("--token-pin-file")) && Units.areAvailable()) {
+      Units.followTokens(Console::say);
     }
     List<String> ready = new ArrayList<>();
     SiteHome.installed(place.home())
