@@ -217,7 +217,8 @@ final class RootLine {
       exit = run.run(arguments(run), RelayedProcess::run);
     }
     // Also after a failure, because an interrupted move needs both tokens.
-    if ((name.equals("node protect") || parsed.hasMatchedOption("--token-pin-file")) && Units.areAvailable()) {
+    if ((name.equals("node protect") || parsed.hasMatchedOption("--token-pin-file"))
+        && Units.areAvailable()) {
       Units.followTokens(Console::say);
     }
     List<String> ready = new ArrayList<>();

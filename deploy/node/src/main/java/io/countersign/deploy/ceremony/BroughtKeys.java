@@ -5,6 +5,7 @@ import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.token.ProtectedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,7 +58,11 @@ public final class BroughtKeys {
     byte[] bytes = SecretFile.read(folder.resolve(name));
     try {
       Files.deleteIfExists(to);
-      PrivateFiles.create(to, bytes);
+      if (ProtectedFiles.isSecret("keys/" + to.getFileName())) {
+        ProtectedFiles.create(to, bytes);
+      } else {
+        PrivateFiles.create(to, bytes);
+      }
     } finally {
       Arrays.fill(bytes, (byte) 0);
     }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.ceremony;
 
+import io.countersign.deploy.ceremony.internal.SeatFolders;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.guard.Destruction;
 import io.countersign.deploy.local.PrivateFiles;
@@ -8,6 +9,7 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.device.ceremony.SeatWorker;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.token.Protection;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -222,12 +224,12 @@ public record CeremonyFolder(RingFolder ring) {
 
   /** Returns a participant's working directory. */
   Path seat(String name) {
-    return path().resolve("seats").resolve(name);
+    return SeatFolders.working(path(), name);
   }
 
   /** Returns the staging directory of a party's files. */
   Path making(String name) {
-    return seat(name).resolve("party");
+    return SeatFolders.staging(path(), name);
   }
 
   /**
@@ -235,7 +237,9 @@ public record CeremonyFolder(RingFolder ring) {
    * ceremony.
    */
   Path secrets(String name) {
-    return seat(name).resolve("secrets");
+    // A token protects only the files in subdirectories.
+    boolean hasToken = Files.exists(seat(name).resolve(Protection.FILE));
+    return seat(name).resolve(hasToken ? "ephemeral/secrets" : "secrets");
   }
 
   /** Returns the paths of a device's secrets during the ceremony. */

@@ -20,6 +20,7 @@ import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.token.Protection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -65,11 +66,20 @@ final class CeremonyParticipant {
     this.seat = seat;
     Plan plan = process.plan();
     Path own = PrivateFiles.folder(process.folder().seat(seat.name()));
-    this.secrets = process.folder().secrets(seat.name());
+
     this.stopped = own.resolve(STOPPED);
     Path making = process.folder().making(seat.name());
     Path place = process.folder().place(plan, seat);
-    if (seat.kind() == Role.DEVICE && Files.notExists(making) && Files.notExists(place)) {
+    boolean begins =
+        seat.kind() == Role.DEVICE && Files.notExists(making) && Files.notExists(place);
+    if (begins && plan.addsKeys()) {
+      Optional<Protection> token = Protection.of(process.folder().ring().node(seat.name()).path());
+      if (token.isPresent()) {
+        token.get().copyTo(own);
+      }
+    }
+    this.secrets = process.folder().secrets(seat.name());
+    if (begins) {
       writeSecrets();
     }
     this.sent = LinesFile.open(own.resolve("said"));
@@ -104,7 +114,9 @@ final class CeremonyParticipant {
     Destruction.ofTree(secrets);
     try (SeatSecrets made = SeatSecrets.fresh(process.random())) {
       byte[] bytes = made.octets();
-      PrivateFiles.create(secrets, bytes);
+      PrivateFiles.folder(secrets.resolveSibling(""));
+      Optional<Protection> token = Protection.of(process.folder().seat(seat.name()));
+      PrivateFiles.create(secrets, token.isPresent() ? token.get().encrypt(secrets, bytes) : bytes);
       Arrays.fill(bytes, (byte) 0);
     }
     PrivateFiles.sync(secrets.resolveSibling(""));

@@ -14,6 +14,8 @@ import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.RsaKeys;
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.token.ProtectedFiles;
+import io.countersign.protocol.internal.token.Protection;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -28,6 +30,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A party of a ring that is being created. Its keys are generated at the start, and its other files
@@ -60,7 +63,7 @@ public final class NewParty implements SeatParty {
   /**
    * Generates the party's keys, or opens its existing ones.
    *
-   * @param making the staging directory, whose parent must exist
+   * @param making the staging directory, whose parent must exist, and may name a token for the keys
    * @param place the party's final directory
    */
   public static NewParty open(
@@ -69,6 +72,10 @@ public final class NewParty implements SeatParty {
       Path fresh = making.resolveSibling(making.getFileName() + ".new");
       Destruction.ofTree(fresh);
       Path keys = PrivateFiles.folder(fresh.resolve("keys"));
+      Optional<Protection> token = Protection.of(making.resolveSibling(""));
+      if (token.isPresent()) {
+        token.get().copyTo(fresh);
+      }
       makeKeys(plan, seat, keys, brought(making), random);
       takeBrought(brought(making), keys);
       PrivateFiles.sync(keys);
@@ -95,7 +102,11 @@ public final class NewParty implements SeatParty {
           Path key = keys.resolve(file.getFileName().toString());
           Files.deleteIfExists(key);
           byte[] bytes = SecretFile.read(file);
-          PrivateFiles.create(key, bytes);
+          if (ProtectedFiles.isSecret("keys/" + key.getFileName())) {
+            ProtectedFiles.create(key, bytes);
+          } else {
+            PrivateFiles.create(key, bytes);
+          }
           Arrays.fill(bytes, (byte) 0);
         }
       }

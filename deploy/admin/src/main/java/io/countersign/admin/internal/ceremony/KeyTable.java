@@ -124,7 +124,7 @@ public record KeyTable(Path home, Ring ring, Endpoint listen, Clock clock, Liste
   }
 
   private Table table(Plan plan) {
-    return new Table(home, new LocalSeats(plan, List.of()), listen, clock, listener);
+    return new Table(home, LocalSeats.named(plan, List.of()), listen, clock, listener);
   }
 
   private CeremonyFolder folder() {

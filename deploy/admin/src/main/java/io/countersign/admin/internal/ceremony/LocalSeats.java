@@ -3,10 +3,12 @@ package io.countersign.admin.internal.ceremony;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.party.FirstToken;
 import io.countersign.deploy.ceremony.BroughtKeys;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.DealingProcess;
 import io.countersign.deploy.ceremony.SeatProcess;
+import io.countersign.deploy.ceremony.internal.SeatFolders;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.SystemPlace;
@@ -19,12 +21,39 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The parties of a ceremony that one process acts as. */
-public record LocalSeats(Plan plan, List<Plan.Seat> seats) {
+public record LocalSeats(Plan plan, List<Plan.Seat> seats, FirstToken token) {
   /** Returns the parties with these names, all of which the plan must have. */
   public static LocalSeats named(Plan plan, List<String> names) {
-    return new LocalSeats(plan, names.stream().map(name -> seat(plan, name)).toList());
+    return new LocalSeats(
+        plan, names.stream().map(name -> seat(plan, name)).toList(), FirstToken.NONE);
+  }
+
+  /**
+   * Returns these parties with a token for their new keys, which at least one must be able to use.
+   */
+  public LocalSeats under(FirstToken chosen) {
+    chosen.requireUse(plan.addsKeys() ? List.of() : seats.stream().map(Plan.Seat::kind).toList());
+    return new LocalSeats(plan, seats, chosen);
+  }
+
+  /** Gives the token to each party that has no keys yet. */
+  void enrol(CeremonyFolder folder) throws IOException {
+    for (Plan.Seat seat : seats) {
+      Optional<Path> made =
+          Stream.of(
+                  folder.ring().node(seat.name()).path(),
+                  SeatFolders.staging(folder.path(), seat.name()))
+              .filter(Files::exists)
+              .findFirst();
+      if (made.isPresent()) {
+        token.requireProtected(made.get(), seat.name(), seat.kind());
+      } else {
+        token.enrol(SeatFolders.working(folder.path(), seat.name()), seat.name(), seat.kind());
+      }
+    }
   }
 
   private static Plan.Seat seat(Plan plan, String name) {
@@ -94,6 +123,7 @@ public record LocalSeats(Plan plan, List<Plan.Seat> seats) {
       listener.progress("destroyed what an earlier, unfinished ceremony of this ring left here");
     }
     folder.begin(plan);
+    enrol(folder);
     if (made.isPresent()) {
       new BroughtKeys(made.get()).give(folder, plan, seats);
     }

@@ -21,6 +21,7 @@ import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.guard.SatelliteBook;
+import io.countersign.protocol.internal.token.Protection;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogHead;
 import io.countersign.protocol.log.LogRecord;
@@ -35,6 +36,7 @@ import java.time.Clock;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -64,6 +66,7 @@ record KeySwap(
   private void inNode(RingFolder.NodeFolder node, NodeSettings settings) throws IOException {
     finishMove(node.path().resolve("log"));
     NodeConfig config = NodeConfigReader.read(node.config());
+    requireSameToken(node.path());
     NodeProcess process = new NodeProcess(node);
     if (process.alive().isEmpty() && process.find().isPresent()) {
       throw new AdminException(
@@ -85,6 +88,17 @@ record KeySwap(
     settings.applyTo(file, party.role(), listener);
     file.save();
     process.release();
+  }
+
+  /** The new keys take the protection of the directory, which must not be less than they have. */
+  private void requireSameToken(Path place) throws IOException {
+    Optional<String> wanted = Protection.of(newcomer.path()).map(one -> one.key().id());
+    if (wanted.isPresent() && !wanted.equals(Protection.of(place).map(one -> one.key().id()))) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "the new keys of %1$s are under a token that %2$s does not use: run 'countersign node protect %1$s' with that token, or move the directory away if its own token is lost; then repeat this command"
+              .formatted(party.name(), place));
+    }
   }
 
   private void swapKeys(NodeKeys.Sources old) throws IOException {

@@ -24,7 +24,12 @@ import java.util.Optional;
  * @param beats its guard's address, or empty
  * @param server its message server's address, or empty
  */
-public record JoiningDevice(Path home, String name, String address, String beats, String server) {
+public record JoiningDevice(
+    Path home, String name, String address, String beats, String server, FirstToken token) {
+  public JoiningDevice(Path home, String name, String address, String beats, String server) {
+    this(home, name, address, beats, server, FirstToken.NONE);
+  }
+
   public Newcomer device() {
     return Newcomer.of(home, name);
   }
@@ -50,13 +55,16 @@ public record JoiningDevice(Path home, String name, String address, String beats
     Instant now = Clock.systemUTC().instant();
     List<String> requests = new ArrayList<>();
     Optional<Path> identity = made.map(folder -> folder.resolve(name + ".pem"));
-    requests.add(device.create(Role.DEVICE, address, beats, identity, now).strip());
+    requests.add(device.create(Role.DEVICE, address, beats, identity, token, now).strip());
     if (front.isPresent()) {
       requests.add(front.get().create(Role.MESSAGE_SERVER, server, "", now).strip());
     }
     for (Plan.Seat seat : others) {
       Newcomer other = Newcomer.of(home, seat.name());
-      requests.add(other.create(seat.kind(), seat.address(), seat.door(), now).strip());
+      requests.add(
+          other
+              .create(seat.kind(), seat.address(), seat.door(), Optional.empty(), token, now)
+              .strip());
     }
     return DeviceRequest.encode(requests, chain);
   }

@@ -65,7 +65,7 @@ public record Newcomer(Path path) {
    * record may already list them.
    */
   public String create(Role role, String address, String api, Instant now) throws IOException {
-    return create(role, address, api, Optional.empty(), now);
+    return create(role, address, api, Optional.empty(), FirstToken.NONE, now);
   }
 
   /**
@@ -73,12 +73,16 @@ public record Newcomer(Path path) {
    *
    * @param brought the file of an identity key to use instead of a new one
    */
-  public String create(Role role, String address, String api, Optional<Path> brought, Instant now)
+  public String create(
+      Role role, String address, String api, Optional<Path> brought, FirstToken token, Instant now)
       throws IOException {
     JoinRequest.requireAddresses(role, address, api);
     String name = String.valueOf(path.getFileName());
-    if (!exists()) {
+    if (exists()) {
+      token.requireProtected(path, name, role);
+    } else {
       Destruction.ofTree(path);
+      token.enrol(path, name, role);
       PartyFiles.createKeys(
           name,
           role == Role.COORDINATOR ? List.of(Endpoint.parse(api).host()) : List.of(),

@@ -6,6 +6,7 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.join.Installation;
 import io.countersign.admin.internal.join.Welcome;
+import io.countersign.admin.internal.party.FirstToken;
 import io.countersign.admin.internal.party.JoinRequest;
 import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.admin.internal.party.RebuildRequest;
@@ -79,6 +80,11 @@ public final class HostRebuild {
    * installed at once, since no record can be signed without it.
    */
   public Result begin(String name) throws IOException {
+    return begin(name, FirstToken.NONE);
+  }
+
+  /** Like {@link #begin(String)}, with a token for the new keys. */
+  public Result begin(String name, FirstToken token) throws IOException {
     Optional<RebuildRequest> earlier = stored();
     for (JoinRequest node : earlier.map(RebuildRequest::nodes).orElse(List.of())) {
       require(
@@ -88,6 +94,7 @@ public final class HostRebuild {
     Map<String, String> acting = acting(earlier);
     LostNodes lost = LostNodes.around(name, ring, folder, acting.keySet());
     List<Plan.Seat> seats = lost.seats(welcome.withGuards(installation.settings().targets()));
+    token.requireUse(seats.stream().map(Plan.Seat::kind).toList());
     HostCheck.requireJava();
     ProbePorts.bind(
             seats.stream()
@@ -101,7 +108,13 @@ public final class HostRebuild {
           acting.containsKey(seat.name())
               ? acting.get(seat.name())
               : Newcomer.of(home, seat.name())
-                  .create(seat.kind(), seat.address(), seat.door(), Clock.systemUTC().instant())
+                  .create(
+                      seat.kind(),
+                      seat.address(),
+                      seat.door(),
+                      Optional.empty(),
+                      token,
+                      Clock.systemUTC().instant())
                   .strip());
     }
     RebuildRequest request = RebuildRequest.of(ring, requests, SoftwareHash.ofThisProcess().hex());

@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.host.NodeSettings;
+import io.countersign.admin.internal.party.FirstToken;
 import io.countersign.admin.internal.party.JoiningDevice;
 import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.deploy.config.NodeConfig;
@@ -28,7 +29,11 @@ import java.util.Optional;
  *
  * @param settings with a database if the site has a coordinator
  */
-public record LaterHost(Path home, NodeSettings settings) {
+public record LaterHost(Path home, NodeSettings settings, FirstToken token) {
+  public LaterHost(Path home, NodeSettings settings) {
+    this(home, settings, FirstToken.NONE);
+  }
+
   /**
    * Checks what can be checked without the ring, generates the keys of the site's nodes unless they
    * exist, and returns their join request.
@@ -65,7 +70,7 @@ public record LaterHost(Path home, NodeSettings settings) {
     Port.of(seats.stream().filter(seat -> seat.kind() != Role.HEARTBEAT).toList())
         .forEach(port -> listener.progress("  " + port));
     Plan.Seat device = seats.get(0);
-    return new JoiningDevice(home, name, device.address(), device.door(), "")
+    return new JoiningDevice(home, name, device.address(), device.door(), "", token)
         .request(made, seats.subList(1, seats.size()));
   }
 

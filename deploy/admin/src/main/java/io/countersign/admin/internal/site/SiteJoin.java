@@ -7,6 +7,7 @@ import io.countersign.admin.internal.ceremony.LocalSeats;
 import io.countersign.admin.internal.host.Binding;
 import io.countersign.admin.internal.host.ConfigFile;
 import io.countersign.admin.internal.host.NodeSettings;
+import io.countersign.admin.internal.party.FirstToken;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.ExistingKey;
 import io.countersign.deploy.ceremony.PlanFile;
@@ -36,9 +37,13 @@ import java.util.Optional;
  * One host's part in the ceremony of a ring with sites: its checks, its seats, and its nodes' final
  * configuration. It can be repeated after an interruption, and after success.
  */
-public record SiteJoin(Plan plan, Sites.Host host, Path home) {
+public record SiteJoin(Plan plan, Sites.Host host, Path home, FirstToken token) {
   /** In the ring's directory: the plan, as the mark that a host's nodes are complete. */
   private static final String JOINED = ".joined";
+
+  public SiteJoin(Plan plan, Sites.Host host, Path home) {
+    this(plan, host, home, FirstToken.NONE);
+  }
 
   /**
    * Returns the named host. The name of a site with two hosts stands for its device's, unless only
@@ -111,13 +116,17 @@ public record SiteJoin(Plan plan, Sites.Host host, Path home) {
       if (folder.known().equals(Optional.of(plan))) {
         folder.leave(host.seats());
       }
+      for (Plan.Seat seat : host.seats()) {
+        token.requireProtected(ring().node(seat.name()).path(), seat.name(), seat.kind());
+      }
       listener.progress("installed already, and left unchanged: " + String.join(", ", nodes()));
       return;
     }
     if (folder.makeWayFor(plan)) {
       listener.progress("destroyed what an earlier, unfinished ceremony of this ring left here");
     }
-    LocalSeats seats = new LocalSeats(plan, host.seats());
+    token.requireUse(host.seats().stream().map(Plan.Seat::kind).toList());
+    LocalSeats seats = new LocalSeats(plan, host.seats(), token);
     boolean begun = Files.exists(folder.path().resolve("seats").resolve(host.name()));
     if (folder.known().isPresent() || Files.exists(ring().path())) {
       folder.begin(plan); // Refuses another ceremony or ring of this name.
@@ -166,6 +175,9 @@ public record SiteJoin(Plan plan, Sites.Host host, Path home) {
       settings.requireComplete(seat.kind(), plan.seats(Role.COORDINATOR).size());
       if (seat.kind() == Role.DEVICE) {
         HostCheck.requireLibraries(seat.name(), !plan.contributedBy(seat.name()).isEmpty());
+        if (!begun) {
+          token.rehearse(seat.name(), seat.kind());
+        }
       } else if (seat.kind() == Role.COORDINATOR && database.isPresent()) {
         // In a resumed ceremony, another host's coordinator may have made the tables.
         HostCheck.requireUsable(

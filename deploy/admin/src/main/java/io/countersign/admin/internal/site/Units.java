@@ -92,10 +92,14 @@ public final class Units {
     }
   }
 
-  /** Regenerates the units' access to tokens, as root, and restarts the running backup units with it. */
+  /**
+   * Regenerates the units' access to tokens, as root, and restarts the running backup units with
+   * it.
+   */
   public static void followTokens(Listener listener) throws IOException, InterruptedException {
     if (!succeeds(List.of("systemctl", "daemon-reload"), listener)
-        || !succeeds(List.of("systemctl", "try-restart", "countersign-backup@*.service"), listener)) {
+        || !succeeds(
+            List.of("systemctl", "try-restart", "countersign-backup@*.service"), listener)) {
       throw new AdminException(
           Reason.LOCAL,
           "systemd did not take the units' new settings, so they may not reach the token: run 'sudo systemctl daemon-reload', and restart them");

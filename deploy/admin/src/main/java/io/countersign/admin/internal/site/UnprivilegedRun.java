@@ -50,7 +50,8 @@ public final class UnprivilegedRun implements Closeable {
 
   private static final Pattern PASSED_ON =
       Pattern.compile(
-          "LANG|LC_[A-Z]+|TZ|TERM|PATH|NO_COLOR|CREDENTIALS_DIRECTORY|COUNTERSIGN_(?!CARD$|PIN_FILE$|CONNECTION$).*|(?i:.*_proxy)|" + SystemPlace.TOKEN_VARIABLES);
+          "LANG|LC_[A-Z]+|TZ|TERM|PATH|NO_COLOR|CREDENTIALS_DIRECTORY|COUNTERSIGN_(?!CARD$|PIN_FILE$|CONNECTION$).*|(?i:.*_proxy)|"
+              + SystemPlace.TOKEN_VARIABLES);
   private static final int HEAP_MIB = 512;
 
   private final SystemPlace place;

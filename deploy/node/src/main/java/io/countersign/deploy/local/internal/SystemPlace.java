@@ -23,10 +23,12 @@ public record SystemPlace(Path home, String user) {
       new SystemPlace(Path.of("/var/lib/countersign"), "countersign");
 
   /** Matches the variables by which a token's library, and the token, are found. */
-  public static final String TOKEN_VARIABLES = "SOFTHSM2_CONF|TPM2_PKCS11_(STORE|TCTI)|P11_KIT_SERVER_ADDRESS|COUNTERSIGN_PKCS11_MODULE";
+  public static final String TOKEN_VARIABLES =
+      "SOFTHSM2_CONF|TPM2_PKCS11_(STORE|TCTI)|P11_KIT_SERVER_ADDRESS|COUNTERSIGN_PKCS11_MODULE";
 
   private static final String ROOT = "root";
-  private static final Pattern PASSED_ON = Pattern.compile("LANG|LC_[A-Z]+|TZ|COUNTERSIGN_ROSTER|" + TOKEN_VARIABLES);
+  private static final Pattern PASSED_ON =
+      Pattern.compile("LANG|LC_[A-Z]+|TZ|COUNTERSIGN_ROSTER|" + TOKEN_VARIABLES);
 
   /** Returns the package's place if that is the given home directory. */
   public static Optional<SystemPlace> forHome(Path home) {
@@ -50,7 +52,8 @@ public record SystemPlace(Path home, String user) {
    * <p>The command has no controlling terminal, cannot gain privileges, and ends with the thread
    * that starts it. Run it with {@link PipedProcess}, so that it inherits no terminal either.
    *
-   * @param environment the caller's; only the locale, time zone, roster hash and {@link #TOKEN_VARIABLES} are passed on
+   * @param environment the caller's; only the locale, time zone, roster hash and {@link
+   *     #TOKEN_VARIABLES} are passed on
    */
   public Optional<List<String>> asUser(
       String caller, Map<String, String> environment, List<String> command) throws IOException {

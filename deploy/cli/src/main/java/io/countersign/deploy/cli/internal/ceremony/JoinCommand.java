@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.ceremony;
 import io.countersign.admin.internal.ceremony.Ceremonies;
 import io.countersign.admin.internal.ceremony.CeremonyFailure;
 import io.countersign.admin.internal.ceremony.LocalSeats;
+import io.countersign.admin.internal.party.FirstToken;
 import io.countersign.admin.internal.site.SiteJoin;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.ExistingKey;
@@ -18,6 +19,7 @@ import io.countersign.deploy.cli.internal.member.DeviceJoin;
 import io.countersign.deploy.cli.internal.member.ServiceUser;
 import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
+import io.countersign.deploy.cli.internal.options.TokenOptions;
 import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
@@ -86,6 +88,8 @@ public final class JoinCommand implements Callable<Integer> {
   @Mixin private DeviceJoin device = new DeviceJoin();
   @Mixin private DatabaseAccess database = new DatabaseAccess();
 
+  @Mixin private TokenOptions token = new TokenOptions();
+
   @Parameters(
       arity = "0..1",
       paramLabel = "PLAN",
@@ -145,7 +149,7 @@ public final class JoinCommand implements Callable<Integer> {
     FastPrimitives.install();
     boolean ceremony = hash.isPresent() || !names.isEmpty() || !table.isEmpty();
     if (!ceremony && (device.isAsked() || (file.isPresent() && DeviceJoin.isWelcome(file.get())))) {
-      return device.run(serviceUser(), place, file, site, database, made);
+      return device.run(serviceUser(), place, file, site, database, token, made);
     }
     if (names.isEmpty() == site.isEmpty() || table.isEmpty() || device.isAsked()) {
       throw new CommandLine.ParameterException(
@@ -163,7 +167,12 @@ public final class JoinCommand implements Callable<Integer> {
     Path service = ServiceUser.home(place);
     Plan plan = plan(service);
     if (!site.isEmpty() && !plan.addsKeys()) {
-      return join(new SiteJoin(plan, SiteJoin.host(plan, site), service));
+      return join(
+          new SiteJoin(
+              plan,
+              SiteJoin.host(plan, site),
+              service,
+              ServiceUser.isNeededFor(service) ? FirstToken.NONE : token.first()));
     }
     // Of a site, only the device takes part when keys are added.
     LocalSeats seats = LocalSeats.named(plan, site.isEmpty() ? names : List.of(site));
@@ -171,7 +180,7 @@ public final class JoinCommand implements Callable<Integer> {
     if (ServiceUser.isNeededFor(home)) {
       return repeatAsService();
     }
-    join(plan, seats, home);
+    join(plan, seats.under(token.first()), home);
     return ExitCode.DONE.code();
   }
 

@@ -12,6 +12,7 @@ import io.countersign.admin.internal.site.LaterHost;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
+import io.countersign.deploy.cli.internal.options.TokenOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -99,8 +100,13 @@ public final class DeviceJoin {
       Optional<Path> welcome,
       String site,
       DatabaseAccess database,
+      TokenOptions token,
       Optional<Path> made)
       throws IOException, InterruptedException {
+    if (welcome.isPresent() && token.isGiven()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--token goes with --address, which makes the keys: leave it out here");
+    }
     if (welcome.isPresent() && !isFirstStep() && site.isEmpty() && made.isEmpty()) {
       return install(service, options, welcome.get(), database.settings());
     }
@@ -115,10 +121,10 @@ public final class DeviceJoin {
               + " or 'countersign ring join --site NAME --address HOST', later 'countersign ring join NAME.welcome --fingerprint HEX'");
     }
     if (!site.isEmpty()) {
-      return requestSite(service, options, site, database.settings(), made);
+      return requestSite(service, options, site, database.settings(), token, made);
     }
     Path home = RingHome.requireOwn(options.home());
-    JoiningDevice joining = new JoiningDevice(home, name, address, beats, server);
+    JoiningDevice joining = new JoiningDevice(home, name, address, beats, server, token.first());
     OutputFile file = file(options, name, joining.device());
     report(options, file, joining.request(made));
     Console.say(
@@ -132,6 +138,7 @@ public final class DeviceJoin {
       HomeOptions options,
       String site,
       NodeSettings settings,
+      TokenOptions token,
       Optional<Path> made)
       throws IOException, InterruptedException {
     Path home = ServiceUser.home(options);
@@ -150,7 +157,7 @@ public final class DeviceJoin {
       encoded = Octets.of(text.toString().getBytes(StandardCharsets.UTF_8));
     } else {
       encoded =
-          new LaterHost(RingHome.requireOwn(home), settings)
+          new LaterHost(RingHome.requireOwn(home), settings, token.first())
               .request(site, address, approvers, made, Console::say);
     }
     if (ServiceUser.worksForRoot()) {

@@ -2,11 +2,13 @@ package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.host.RingHome;
+import io.countersign.admin.internal.party.FirstToken;
 import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
+import io.countersign.deploy.cli.internal.options.TokenOptions;
 import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -18,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -38,6 +41,8 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class NewNodeCommand implements Callable<Integer> {
   @Mixin private HomeOptions options = new HomeOptions();
+
+  @Mixin private TokenOptions token = new TokenOptions();
 
   @Parameters(paramLabel = "NAME", description = "The member's name in the ring.")
   private String name = "";
@@ -97,11 +102,18 @@ public final class NewNodeCommand implements Callable<Integer> {
                 List.of())
             .apartFromJson(options.json());
     file.requireReplaceable(content -> newcomer.exists());
+    FirstToken first = token.first();
+    first.requireUse(List.of(role(role)));
     file.write(
         Octets.of(
             newcomer
                 .create(
-                    role(role), address, isService ? heartbeats : api, Clock.systemUTC().instant())
+                    role(role),
+                    address,
+                    isService ? heartbeats : api,
+                    Optional.empty(),
+                    first,
+                    Clock.systemUTC().instant())
                 .getBytes(StandardCharsets.US_ASCII)));
     String words = newcomer.request().words();
     if (options.json()) {

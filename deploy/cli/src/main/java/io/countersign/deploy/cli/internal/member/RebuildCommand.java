@@ -8,6 +8,7 @@ import io.countersign.admin.internal.site.Units;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
+import io.countersign.deploy.cli.internal.options.TokenOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -46,6 +47,8 @@ public final class RebuildCommand implements Callable<Integer> {
   @Mixin private HomeOptions options = new HomeOptions();
   @Mixin private NodeOptions settings = new NodeOptions();
 
+  @Mixin private TokenOptions token = new TokenOptions();
+
   @Parameters(paramLabel = "FILE", description = "The file from 'countersign node welcome'.")
   private Path file = Path.of("");
 
@@ -69,6 +72,10 @@ public final class RebuildCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (lost.isEmpty() && token.isGiven()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--token goes with --lost, which makes the keys: leave it out here");
+    }
     Path home = ServiceUser.home(options);
     if (!lost.isEmpty() && !ServiceUser.worksForRoot()) {
       output().requireReplaceable(RebuildRequest::begins);
@@ -80,7 +87,7 @@ public final class RebuildCommand implements Callable<Integer> {
         new HostRebuild(
             home, new Installation(file, fingerprint, Map.of(), settings.settings()), Console::say);
     Optional<HostRebuild.Result> result =
-        lost.isEmpty() ? host.finish() : Optional.of(host.begin(lost));
+        lost.isEmpty() ? host.finish() : Optional.of(host.begin(lost, token.first()));
     if (result.isEmpty()) {
       throw new CommandFailure(
           ExitCode.PENDING,

@@ -39,7 +39,8 @@ public record ServiceUser(CommandSpec spec, List<String> command) {
   private static final String FOR_ROOT = "countersign.for-root";
 
   /** The options that name a file to read. So does every operand. */
-  private static final Set<String> INPUTS = Set.of("--database-password-file", "--roster-file", "--token-pin-file");
+  private static final Set<String> INPUTS =
+      Set.of("--database-password-file", "--roster-file", "--token-pin-file");
 
   private static String caller() {
     return System.getProperty("user.name");

@@ -1,7 +1,10 @@
 package io.countersign.deploy.cli.internal.options;
 
+import io.countersign.admin.internal.party.FirstToken;
+import io.countersign.admin.internal.site.TokenReach;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.TokenChoices;
 import io.countersign.protocol.internal.token.TokenChoice;
 import java.nio.file.Path;
@@ -41,6 +44,17 @@ public final class TokenOptions {
     if (read.isEmpty()) {
       read = pinFile.map(file -> TokenChoices.of(uri, file, environment));
     }
+    read.ifPresent(one -> TokenReach.requireForUnits(one.tokenOf("")));
     return read;
+  }
+
+  /** Returns true if any of these options is given. Reads no file. */
+  public boolean isGiven() {
+    return !uri.isEmpty() || pinFile.isPresent() || !environment.isEmpty();
+  }
+
+  /** Returns the chosen token, for nodes whose keys the command generates. */
+  public FirstToken first() {
+    return new FirstToken(choice(), Console::say);
   }
 }
