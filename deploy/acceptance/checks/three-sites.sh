@@ -9,6 +9,8 @@
 # Needs root, and `mvn -Pdist -DskipTests package`.
 # shellcheck source=../library/sites.sh
 . "$(dirname "$0")/../library/sites.sh"
+# shellcheck source=../library/sites-backups.sh
+. "$(dirname "$0")/../library/sites-backups.sh"
 # shellcheck source=../library/sites-distance.sh
 . "$(dirname "$0")/../library/sites-distance.sh"
 # shellcheck source=../library/sites-guides.sh

@@ -89,37 +89,10 @@ upgrade() {
 
 back_up_and_restore() {
   page_turn "$guides/back-up-and-restore.md"
-  change 'countersign backup fra'
-  follow 'backup seal'
-  [ "$(status | jq -c '[.copies[].state] | unique')" = '["current"]' ] || fail "the site's receipts did not arrive"
-  follow '>fra.tar'
-  send fra fra.tar ada
-  follow 'tar -xf fra.tar'
-  follow 'backup verify'
-  stage "backed up"
-
-  host_destroy fra
-  follow 'node welcome'
-  follow 'tar -cf restore.tar'
-  new_site fra
-  send ada restore.tar fra
-  follow 'xf restore.tar'
-  values[FINGERPRINT]=$(await 'node welcome' ada '[0-9a-f]{64}')
-  begin 'backup restore backup/' fra
-  finish 'backup restore backup/' fra 4
-  send fra restore.request ben cy
-  follow 'backup release'
-  send ben ben.piece fra
-  send cy cy.piece fra
-  begin --piece fra
-  finish --piece fra 4
-  values[TICKETS]=$(await --piece fra 'backup restore confirm \K.*')
-  await_up fra ams par
-  change 'restore confirm'
-  ! has_line upgrade-records "$(output 'restore confirm' ada)" || fail "the new shares leave the lost disk useful"
-  sign_and_verify
-  follow 'countersign status'
-  stage "the coordinator's host is restored from its backups, at another address"
+  open_vault
+  start_renewal
+  lose_and_restore fra
+  confirm_restore fra
 }
 
 is_down() { [ "$(status | jq -r --arg name "$1" '.devices[] | select(.name == $name).state')" = down ] || ! sleep 3; }

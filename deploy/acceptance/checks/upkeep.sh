@@ -1,0 +1,29 @@
+#!/usr/bin/env bash
+# Follows back-up-and-restore.md at three sites with locked keys. Two refreshes pass with no backup command. Two sites are then destroyed,
+# and come back from the files that had left their hosts by themselves. It counts a year's commands and approvals.
+# Needs root, and `mvn -Pdist -DskipTests package`.
+# shellcheck source=../library/sites.sh
+. "$(dirname "$0")/../library/sites.sh"
+# shellcheck source=../library/sites-locked.sh
+. "$(dirname "$0")/../library/sites-locked.sh"
+# shellcheck source=../library/sites-backups.sh
+. "$(dirname "$0")/../library/sites-backups.sh"
+# shellcheck source=../library/sites-upkeep.sh
+. "$(dirname "$0")/../library/sites-upkeep.sh"
+
+# shellcheck disable=SC2119 # No further hosts.
+make_locked_ring
+page_turn "$guides/back-up-and-restore.md"
+open_vault
+start_renewal
+
+host_reboot par
+await_up fra ams par
+refresh_while_the_store_fails
+refresh_all dee
+await_renewed
+
+lose_and_restore fra ams
+confirm_restore fra ams
+require_followed
+count_the_year

@@ -1,0 +1,84 @@
+# shellcheck shell=bash disable=SC2154 # sites.sh sets the variables.
+# The steps of back-up-and-restore.md. The host vault stores the backups, in one SSH account for each site.
+
+# The hosts reach no mirror, so they get this machine's OpenSSH, with the libraries that they lack.
+install_ssh() {
+  local programs file
+  mapfile -t programs < <(dpkg -L openssh-client openssh-server | grep -E '^/usr/(s?bin|lib/openssh)/(ssh|ssh-keygen|sshd(-.*)?)$')
+  for file in "${programs[@]}" $(ldd "${programs[@]}" | awk '$2 == "=>" { print $3 }' | sort -u); do
+    [ -e "$(host_path "$1" "$file")" ] || install -D "$file" "$(host_path "$1" "$file")"
+  done
+}
+open_vault() {
+  local site
+  host_new vault
+  install_ssh vault
+  on vault 'mkdir -p /etc/ssh /run/sshd && useradd --system sshd && ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/key'
+  on vault 'systemd-run --quiet --unit sshd /usr/sbin/sshd -De -f /dev/null -h /etc/ssh/key'
+  for site in fra ams par; do
+    on vault "useradd --create-home --password '*' $site"
+    admit "$site"
+  done
+}
+# admit SITE: does what ssh-keygen and ssh-copy-id do for its operator.
+admit() {
+  install_ssh "$1"
+  on "countersign@$1" 'mkdir -m 700 .ssh && ssh-keygen -q -t ed25519 -N "" -f .ssh/id_ed25519 && cat .ssh/id_ed25519.pub' |
+    on "$1@vault" 'mkdir -p .ssh && cat >.ssh/authorized_keys'
+  echo "vault.example.org $(on vault 'cat /etc/ssh/key.pub')" | on "countersign@$1" 'cat >.ssh/known_hosts'
+}
+
+# Prints the parties whose backups status does not call current.
+lagging() { status | jq -r '[.copies[] | select(.state != "current").party] | "[" + join(" ") + "]"'; }
+lagging_are() { [ "$(lagging)" = "[$*]" ] || ! sleep 3; }
+has_one_file() { [ "$(on "$1@vault" ls | grep -cE "^$1-[0-9a-f]{8}-.*backup$")" -eq 1 ]; }
+await_renewed() {
+  local site
+  until_true 200 lagging_are
+  for site in fra ams par; do until_true 60 has_one_file "$site"; done
+}
+
+start_renewal() {
+  change 'countersign backup --all'
+  status | has_line 'has been confirmed on another host' || fail "status misses that no site renews its backups"
+  follow 'backup seal'
+  await_renewed
+  stage "every site renews its backups"
+}
+
+lose_and_restore() {
+  local site person
+  for site; do host_destroy "$site"; done
+  follow 'node welcome'
+  values[FINGERPRINT]=$(await 'node welcome' ada '[0-9a-f]{64}')
+  values[TICKETS]=''
+  for site; do
+    new_site "$site"
+    admit "$site"
+    send ada team.welcome "$site"
+    follow 'tar -x' "$site"
+    begin 'backup restore *' "$site"
+    finish 'backup restore *' "$site" 4
+    send "$site" restore.request ben cy
+    follow 'backup release'
+    for person in ben cy; do
+      send "$person" "$person.piece" "$site"
+      on "user@$person" "rm $person.piece"
+    done
+    begin --piece "$site"
+    finish --piece "$site" 4
+    values[TICKETS]+=" $(await --piece "$site" 'backup restore confirm \K.*')"
+  done
+  await_up fra ams par
+  stage "restored from the store's files, at other addresses: $*"
+}
+
+confirm_restore() {
+  change 'restore confirm'
+  ! has_line upgrade-records "$(output 'restore confirm' ada)" || fail "the new shares leave the lost disk useful"
+  follow '&& rm' "$@"
+  await_renewed
+  sign_and_verify
+  follow 'countersign status'
+  stage "the ring signs, and renews its backups again"
+}
