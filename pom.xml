@@ -216,10 +216,15 @@
         </exclusions>
       </dependency>
       <dependency>
-        <!-- For Apache POI, in the version of the Log4j API that it names. -->
+        <!-- For Apache POI, which names a version that has CVE-2026-49844. -->
+        <groupId>org.apache.logging.log4j</groupId>
+        <artifactId>log4j-api</artifactId>
+        <version>2.25.5</version>
+      </dependency>
+      <dependency>
         <groupId>org.apache.logging.log4j</groupId>
         <artifactId>log4j-to-slf4j</artifactId>
-        <version>2.24.3</version>
+        <version>2.25.5</version>
       </dependency>
       <dependency>
         <groupId>com.unboundid</groupId>
