@@ -7,8 +7,9 @@ says 3 'cy paused the ring at .*CI was stolen' cs sign "$(document)"
 finds paused 'the ring'
 has said 'main .*PAUSED' 'countersign resume --all'
 for command in inbox status; do says 0 'paused by cy at .*CI was stolen' at ada $command; done
-must cs member token create monitor --output monitor.token
-says 0 '^countersign_pause_timestamp_seconds{person="cy",reason="CI was stolen"' metrics -k -H "Authorization: Bearer $(cat monitor.token)"
+cs member token certificates >coordinators.pem
+requester=(--cacert coordinators.pem --cert-type P12 --cert "$nodes/../client/keys/tls.p12" --pass "$(cat "$nodes/../client/keys/tls.passphrase")")
+says 0 '^countersign_pause_timestamp_seconds{person="cy",reason="CI was stolen"' metrics "${requester[@]}"
 says 1 'no pause of its own' at ada resume --key main
 says 0 '^still paused: the ring; agreed by ada' at ada resume --all
 must json '.state == "resumed"' at bo resume --all
