@@ -57,7 +57,7 @@ final class LockedShareLoader {
           // Try the next key.
         }
       }
-      VaultKey key = setup.shares().vaultKey(file);
+      VaultKey key = setup.vault().keyOf(file, setup.shares());
       vaultKeys.add(key);
       return key.open(file, label);
     }

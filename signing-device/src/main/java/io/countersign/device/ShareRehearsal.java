@@ -84,8 +84,11 @@ final class ShareRehearsal {
       Map<String, Object> fields = Map.of("key", key.name(), "keyId", question.keyId().hex());
       LogEntry entry = LogEntry.of("node-rehearsed", question.challenge().hex(), fields);
       setup.log().append(List.of(entry)).toCompletableFuture().join();
+      if (setup.gate().isOpen()) {
+        setup.shares().requireToken(); // Outside the vault's lock, for which disarming waits.
+      }
       return setup.vault().using(() -> prove(key, proof));
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       return question.unproved(Answer.FAILED, String.valueOf(e.getMessage()));
     }
   }
@@ -135,7 +138,8 @@ final class ShareRehearsal {
     }
     ShareFiles files = new ShareFiles(folder.get());
     int index = key.indexOf(setup.name()).orElseThrow();
-    try (VaultKey vault = setup.shares().vaultKey(files.read(files.path(key.name(), record, 0)))) {
+    try (VaultKey vault =
+        setup.vault().keyOf(files.read(files.path(key.name(), record, 0)), setup.shares())) {
       ShareVault.load(folder.get(), key.name(), setup.self().serial(), record, index, vault)
           .close();
     }

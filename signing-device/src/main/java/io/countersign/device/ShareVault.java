@@ -75,11 +75,17 @@ public final class ShareVault implements AutoCloseable {
    * @param begun the tick before the first file was read
    */
   private record Content(
-      Map<KeyId, Held> held, Set<KeyId> wanted, List<String> problems, long begun) {
-    private static final Content NONE = new Content(Map.of(), Set.of(), List.of(), 0);
+      Map<KeyId, Held> held,
+      Set<KeyId> wanted,
+      List<String> problems,
+      long begun,
+      KeptPassphrase passphrase) {
+    private static final Content NONE =
+        new Content(Map.of(), Set.of(), List.of(), 0, new KeptPassphrase());
 
     void erase() {
       held.values().forEach(share -> share.share().close());
+      passphrase.erase();
     }
   }
 
@@ -119,7 +125,11 @@ public final class ShareVault implements AutoCloseable {
     shares.forEach(share -> held.put(share.record().keyId(), share));
     this.content =
         new Content(
-            Collections.unmodifiableMap(held), Set.copyOf(wanted), List.copyOf(problems), begun);
+            Collections.unmodifiableMap(held),
+            Set.copyOf(wanted),
+            List.copyOf(problems),
+            begun,
+            new KeptPassphrase());
   }
 
   static long tick() {
@@ -257,7 +267,7 @@ public final class ShareVault implements AutoCloseable {
       throws IOException {
     return new ShareFiles(folder)
         .any()
-        .map(file -> ShareSealing.vaultOf(file, passphrase, engine))
+        .map(file -> ShareSealing.vaultBeside(file, passphrase, engine))
         .orElseGet(() -> ShareSealing.newVault(passphrase, ScryptCost.DEFAULT, engine));
   }
 
@@ -339,6 +349,24 @@ public final class ShareVault implements AutoCloseable {
   public static ShareVault open(
       Path folder, Ring ring, String device, Passphrase passphrase, SecretArithmetic engine) {
     return new VaultOpener(new ShareFiles(folder), ring, device, passphrase, engine).open();
+  }
+
+  /**
+   * Keeps a copy of the passphrase as long as the shares that were just loaded, so that a locked
+   * share opens without a call of the device's token.
+   */
+  public void keep(Passphrase passphrase) {
+    exclusively(
+        () -> {
+          if (content.begun() > 0) {
+            content.passphrase().keep(passphrase);
+          }
+        });
+  }
+
+  /** Derives a share file's key, from the kept passphrase if there is one. The caller closes it. */
+  VaultKey keyOf(byte[] file, ShareSource source) {
+    return content.passphrase().keyOf(file, engine).orElseGet(() -> source.vaultKey(file));
   }
 
   /** Returns {@code name/family} for each usable share. */

@@ -35,6 +35,7 @@ import io.countersign.protocol.internal.node.ExcerptMessage;
 import io.countersign.protocol.internal.node.RecordBacklog;
 import io.countersign.protocol.internal.node.RecordRange;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.internal.token.TokenException;
 import io.countersign.protocol.internal.x509.CopyMessage;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogHead;
@@ -107,6 +108,9 @@ public final class SigningDevice {
 
   /** True while a {@link Flush} message is pending. */
   private boolean flushPending;
+
+  /** True while a reload of the shares is to be repeated, because the token failed. */
+  private boolean awaitsToken;
 
   private SigningDevice(
       ActorContext<CoreMessage> context, DeviceSetup setup, ActorRef<DeviceFront.FromCore> front) {
@@ -210,6 +214,10 @@ public final class SigningDevice {
               + " requests that are still valid");
     }
     jobs.tick();
+    if (awaitsToken) {
+      awaitsToken = false;
+      reloadShares();
+    }
     nonces.expire();
     pauseWatch.ifPresent(PauseFileWatch::tick);
     unlocking.settle();
@@ -473,6 +481,10 @@ public final class SigningDevice {
   }
 
   private Behavior<CoreMessage> onSharesReloaded(SharesReloaded opened) {
+    awaitsToken = TokenException.caused(opened.failure());
+    if (awaitsToken) {
+      return Behaviors.same();
+    }
     if (opened.failure() != null) {
       context
           .getLog()

@@ -14,6 +14,7 @@ import io.countersign.device.internal.guard.SatellitePoller;
 import io.countersign.device.internal.log.EventWriter;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.guard.Reading;
+import io.countersign.protocol.internal.token.TokenException;
 import io.countersign.protocol.log.LogEntry;
 import java.time.Duration;
 import java.util.Collections;
@@ -164,6 +165,12 @@ final class VaultController {
   /** Installs the loaded shares and opens the gate, if arming is still permitted. */
   void opened(Opened message) {
     ShareVault opened = message.vault();
+    if (TokenException.caused(message.failure())) {
+      // The same arming goes on, so that waiting for the token does not fill the audit log.
+      context.scheduleOnce(
+          RETRY, context.getSelf(), new Logged(message.arming(), /* durable= */ true));
+      return;
+    }
     if (opened == null) {
       context.getLog().error("the shares cannot be opened", message.failure());
       if (message.arming() == arming) {

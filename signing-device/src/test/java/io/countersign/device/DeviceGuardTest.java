@@ -37,6 +37,8 @@ import io.countersign.protocol.guard.Mark;
 import io.countersign.protocol.guard.Reading;
 import io.countersign.protocol.guard.SatelliteAsker;
 import io.countersign.protocol.guard.SatelliteResponder;
+import io.countersign.protocol.internal.token.TokenException;
+import io.countersign.protocol.internal.token.TokenProblem;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogHead;
@@ -108,6 +110,7 @@ class DeviceGuardTest {
   private final Queue<Runnable> onClockRead = new ConcurrentLinkedQueue<>();
 
   private final AtomicInteger destroyed = new AtomicInteger();
+  private final AtomicInteger tokenFailures = new AtomicInteger();
   private volatile boolean portTaken;
   private volatile List<String> onlyRemoved = List.of();
   private final AtomicReference<Consumer<byte[]>> sink = new AtomicReference<>();
@@ -222,7 +225,12 @@ class DeviceGuardTest {
             },
             store(),
             vault,
-            () -> Bench.vault(1, ring),
+            () -> {
+              if (tokenFailures.getAndDecrement() > 0) {
+                throw new UncheckedIOException(new TokenException(TokenProblem.ABSENT, "gone"));
+              }
+              return Bench.vault(1, ring);
+            },
             log,
             this::destroy,
             to -> {
@@ -340,6 +348,17 @@ class DeviceGuardTest {
     // The guard's log entries must not prevent a restart of the device.
     assertThat(records).allSatisfy(record -> assertThat(EventReader.read(record)).isEmpty());
     return records;
+  }
+
+  @Test
+  void anArmingWaitsForTheTokenAndIsLoggedOnce() throws IOException {
+    tokenFailures.set(1);
+    ActorRef<GuardMessage> guard = guard();
+    beat();
+    probe.awaitAssert(Duration.ofSeconds(30), () -> assertThat(gate.isOpen()).isTrue());
+    KIT.stop(guard);
+    assertThat(destroyed).hasValue(0);
+    assertThat(kinds()).containsExactly("node-guard-armed");
   }
 
   @Test

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The entry point of a node with test hooks. The arguments are a mode and the node's directory. By
@@ -88,7 +89,8 @@ public final class TestBuild {
     NodePart open(NodeConfig config, NodeKeys keys, Clock clock) {
       NodeConfig.DevicePart device = (NodeConfig.DevicePart) config.part();
       ShareVault vault =
-          new DeviceShares(device, keys.ring(), config.node(), Engines.best()).open();
+          new DeviceShares(device, keys.ring(), config.node(), Engines.best(), Optional.empty())
+              .open();
       return outbox -> LyingDevice.create(config.node(), keys, vault, outbox, clock, folder, first);
     }
   }

@@ -11,9 +11,10 @@ import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The passphrase of a share vault, held only while the vault key is derived. It is read from its
- * file straight into off-heap memory, secure memory if libcrypto is available, because the garbage
- * collector may copy a heap array before it is wiped (I1).
+ * The passphrase of a share vault, held only while the vault key is derived, or while a device with
+ * a token is armed. It is read from its file straight into off-heap memory, secure memory if
+ * libcrypto is available, because the garbage collector may copy a heap array before it is wiped
+ * (I1).
  *
  * <p>Erased on close. Not thread-safe.
  */
@@ -109,6 +110,11 @@ public final class Passphrase implements AutoCloseable {
       throw new IllegalStateException("without libcrypto a passphrase is not in its memory");
     }
     return secure.address();
+  }
+
+  /** Returns a copy outside the heap; the caller closes it. */
+  public Passphrase duplicate() {
+    return part(0, length);
   }
 
   /** Returns a copy on the heap; the caller wipes it. */

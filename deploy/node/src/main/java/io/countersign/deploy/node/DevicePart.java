@@ -14,7 +14,6 @@ import io.countersign.device.Gate;
 import io.countersign.device.GuardSetup;
 import io.countersign.device.GuardedDevice;
 import io.countersign.device.LockOutPolicy;
-import io.countersign.device.ShareSource;
 import io.countersign.device.ShareVault;
 import io.countersign.device.SigningDevice;
 import io.countersign.device.internal.guard.BuildGate;
@@ -44,7 +43,7 @@ final class DevicePart implements NodePart {
   private final String name;
   private final NodeKeys keys;
   private final ShareVault vault;
-  private final ShareSource shares;
+  private final DeviceShares shares;
   private final DeviceLog log;
   private final Clock clock;
   private final LockOutPolicy lockOut;
@@ -55,7 +54,7 @@ final class DevicePart implements NodePart {
       String name,
       NodeKeys keys,
       ShareVault vault,
-      ShareSource shares,
+      DeviceShares shares,
       DeviceLog log,
       Clock clock,
       LockOutPolicy lockOut,
@@ -91,7 +90,13 @@ final class DevicePart implements NodePart {
     if (!engine.eraseGuarantee()) {
       LOG.warn("engine {} leaves copies of shares in memory: no erase guarantee", engine.name());
     }
-    ShareSource shares = new DeviceShares(device, keys.ring(), config.node(), engine);
+    DeviceShares shares =
+        new DeviceShares(
+            device,
+            keys.ring(),
+            config.node(),
+            engine,
+            TokenWatch.of(config.node(), device.passphrase()));
     Gate build = new BuildGate(keys.ring(), RunningBuild.hash());
     if (!build.isOpen()) {
       LOG.warn("{}", build.shut(config.node()).detail());
@@ -128,6 +133,7 @@ final class DevicePart implements NodePart {
                   alarms,
                   clock));
     }
+    shares.watch().ifPresent(TokenWatch::start);
     return new DevicePart(
         config.node(), keys, vault, shares, log, clock, device.lockOut(), guard, hook);
   }
@@ -180,5 +186,6 @@ final class DevicePart implements NodePart {
   @Override
   public void ended() {
     hook.ifPresent(AlarmHook::close);
+    shares.watch().ifPresent(TokenWatch::stop);
   }
 }

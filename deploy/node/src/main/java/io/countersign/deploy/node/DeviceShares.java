@@ -9,9 +9,11 @@ import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.engine.VaultKey;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.token.TokenState;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -20,12 +22,39 @@ import java.util.Optional;
  *
  * @param name the device's name
  */
-record DeviceShares(NodeConfig.DevicePart device, Ring ring, String name, SecretArithmetic engine)
+record DeviceShares(
+    NodeConfig.DevicePart device,
+    Ring ring,
+    String name,
+    SecretArithmetic engine,
+    Optional<TokenWatch> watch)
     implements ShareSource {
   @Override
   public ShareVault open() {
-    try (Passphrase passphrase = device.passphrase().open()) {
-      return ShareVault.open(device.shares(), ring, name, passphrase, engine);
+    try (Passphrase passphrase = passphrase()) {
+      ShareVault vault = ShareVault.open(device.shares(), ring, name, passphrase, engine);
+      if (watch.isPresent()) {
+        vault.keep(passphrase);
+      }
+      return vault;
+    } catch (IOException e) {
+      throw new UncheckedIOException(e.getMessage(), e);
+    }
+  }
+
+  private Passphrase passphrase() throws IOException {
+    return watch.isPresent() ? watch.get().passphrase() : device.passphrase().open();
+  }
+
+  @Override
+  public Optional<TokenState> token() {
+    return watch.map(TokenWatch::state);
+  }
+
+  @Override
+  public void requireToken() throws IOException {
+    if (watch.isPresent()) {
+      passphrase().close();
     }
   }
 
@@ -44,17 +73,20 @@ record DeviceShares(NodeConfig.DevicePart device, Ring ring, String name, Secret
     return Optional.of(device.shares().resolveSibling(CertificateCopies.FOLDER));
   }
 
+  /** Needs the token: new shares that no restart could open would also outdate the backups. */
   @Override
   public VaultKey sealingKey() throws IOException {
-    try (Passphrase passphrase = device.passphrase().open()) {
+    try (Passphrase passphrase = passphrase()) {
       return ShareVault.sealingKey(device.shares(), passphrase, engine);
     }
   }
 
   @Override
   public VaultKey vaultKey(byte[] file) {
-    try (Passphrase passphrase = device.passphrase().open()) {
+    try (Passphrase passphrase = passphrase()) {
       return ShareSealing.vaultOf(file, passphrase, engine);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e.getMessage(), e);
     }
   }
 

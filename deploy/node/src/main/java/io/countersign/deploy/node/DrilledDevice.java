@@ -68,7 +68,7 @@ public final class DrilledDevice implements AutoCloseable {
     NodeKeys keys = NodeKeys.open(config, clock);
     SecretArithmetic engine = DevicePart.engine(device.engine());
     Supplier<ShareVault> opening =
-        new DeviceShares(device, keys.ring(), config.node(), engine)::open;
+        new DeviceShares(device, keys.ring(), config.node(), engine, Optional.empty())::open;
     DeviceLog log = DeviceLog.open(config.log(), config.node(), keys.identity(), clock);
     if (!guarded) {
       return new DrilledDevice(keys, log, opening.get(), Optional.empty());

@@ -73,6 +73,7 @@ public final class NodeMain {
       if (hasActors(config) && SharedNode.current().isEmpty()) {
         readAhead(AkkaClassLoader.of(config.role()));
       }
+      TokenWait.untilOpen(config);
       try (NodeKeys keys = NodeKeys.open(config, clock)) {
         return new NodeMain(conf, OwnHost.settle(conf, config, keys.ring()), keys, clock, parts)
             .run(keys)

@@ -3,6 +3,8 @@ package io.countersign.admin.internal.backup;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.internal.io.FileAccess;
+import io.countersign.protocol.internal.token.ProtectedFiles;
+import io.countersign.protocol.internal.token.Protection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -10,6 +12,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
@@ -19,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The content of a backup: a ZIP stream of files and directories, without links or modes. */
 final class Archive {
+  private static final int MAX_SECRET_BYTES = 1 << 20;
+
   private Archive() {}
 
   /** A receiver of entries. The name of a directory ends with a slash. */
@@ -62,7 +67,10 @@ final class Archive {
     }
   }
 
-  /** Returns a visitor that creates private, synced files in a new directory. */
+  /**
+   * Returns a visitor that creates private, synced files in a new directory. Secrets are encrypted
+   * first if the directory has a token.
+   */
   static Visitor into(Path directory) {
     return (name, content) -> {
       Path target = directory.resolve(name);
@@ -70,7 +78,22 @@ final class Archive {
         PrivateFiles.folder(target);
         return;
       }
+      if (target.endsWith(Protection.FILE)) {
+        return; // A forged backup must not name a library to load.
+      }
       PrivateFiles.folder(target.resolveSibling(""));
+      if (ProtectedFiles.isSecret(name) && Protection.of(directory).isPresent()) {
+        byte[] secret = content.readNBytes(MAX_SECRET_BYTES + 1);
+        try {
+          if (secret.length > MAX_SECRET_BYTES) {
+            throw new EvidenceException("backup", "a key file in it is over 1 MiB");
+          }
+          ProtectedFiles.create(target, secret);
+        } finally {
+          Arrays.fill(secret, (byte) 0);
+        }
+        return;
+      }
       try (FileChannel file =
           FileChannel.open(
               target,

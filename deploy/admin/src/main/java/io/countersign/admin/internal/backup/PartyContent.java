@@ -19,10 +19,15 @@ import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.PassphraseSource;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.device.internal.log.CertificateCopies;
+import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.internal.token.ProtectedFiles;
+import io.countersign.protocol.internal.token.Protection;
 import io.countersign.protocol.log.LogArchive;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -52,6 +57,10 @@ final class PartyContent {
   static final String PASSPHRASE = "keys/shares.passphrase";
   static final String SHARES = "shares";
   private static final String LOG = "log";
+
+  /** Enough of a file to tell whether a token protects it. */
+  private static final int START_BYTES = 16;
+
   private static final int MAX_CONFIG_BYTES = 256 * 1024;
 
   /**
@@ -68,6 +77,8 @@ final class PartyContent {
               + Inventory.FOLDER
               + ")(/.*)?|"
               + Ticket.FILE
+              + "|"
+              + Protection.OWN_FILES
               + "|ring\\.jws|records/[^/]*\\.jws|(log|journal)/[^/]*\\.lock|log/archive/.*\\.part|.*\\.(new|next|tmp)");
 
   private final Path directory;
@@ -211,8 +222,12 @@ final class PartyContent {
   /**
    * Returns the value of the shares' passphrase, because its source may be lost with the machine.
    */
-  private static byte[] passphrase(NodeConfig.DevicePart device) {
-    return device.passphrase().bytes();
+  private static byte[] passphrase(NodeConfig.DevicePart device) throws IOException {
+    PassphraseSource source = device.passphrase();
+    // Such a token's failure is an IOException, after which a renewal is tried again.
+    return ProtectedFiles.isEncrypted(source.file())
+        ? SecretFile.firstLine(source.file())
+        : source.bytes();
   }
 
   private void requireInside(Path file) throws IOException {
@@ -313,14 +328,26 @@ final class PartyContent {
 
   private static void visitFile(String name, Path file, Archive.Visitor visitor)
       throws IOException {
-    InputStream in;
+    PushbackInputStream in;
     try {
-      in = Files.newInputStream(file);
+      in = new PushbackInputStream(Files.newInputStream(file), START_BYTES);
     } catch (NoSuchFileException deletedMeanwhile) {
       return;
     }
     try (in) {
-      visitor.entry(name, in);
+      byte[] start = in.readNBytes(START_BYTES);
+      in.unread(start);
+      if (!ProtectedFiles.isEncrypted(ByteBuffer.wrap(start))) {
+        visitor.entry(name, in);
+        return;
+      }
+      // A backup must outlive the token.
+      byte[] secret = ProtectedFiles.open(file, in.readAllBytes());
+      try {
+        visitor.entry(name, new ByteArrayInputStream(secret));
+      } finally {
+        Arrays.fill(secret, (byte) 0);
+      }
     }
   }
 

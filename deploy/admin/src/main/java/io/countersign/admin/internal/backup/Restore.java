@@ -9,6 +9,7 @@ import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Software;
+import io.countersign.protocol.internal.token.TokenChoice;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.Optional;
  * A restore on this machine. It refuses what cannot succeed before any custodian is asked.
  *
  * @param answers the files with which absent custodians answered the request
+ * @param token the token for the secrets of restored devices and approvers' nodes
  */
 public record Restore(
     Path home,
@@ -28,7 +30,19 @@ public record Restore(
     BackupTrust trust,
     CustodianCards cards,
     List<Path> answers,
-    Listener listener) {
+    Listener listener,
+    Optional<TokenChoice> token) {
+  /** Creates a restore that writes the secrets as plain files. */
+  public Restore(
+      Path home,
+      String ring,
+      BackupTrust trust,
+      CustodianCards cards,
+      List<Path> answers,
+      Listener listener) {
+    this(home, ring, trust, cards, answers, listener, Optional.empty());
+  }
+
   /** The state in which a restore ends. */
   public sealed interface Result {}
 
@@ -107,7 +121,7 @@ public record Restore(
       otherBuild(allowed, SoftwareHash.ofThisProcess().hex()).ifPresent(listener::progress);
     }
     List<Ticket> tickets = new ArrayList<>();
-    Restorer restorer = new Restorer(home, known, listener);
+    Restorer restorer = new Restorer(home, known, listener, token);
     List<BackupFile> missing = new ArrayList<>();
     for (BackupFile file : files) {
       Optional<Ticket> done = restorer.done(file, replace);

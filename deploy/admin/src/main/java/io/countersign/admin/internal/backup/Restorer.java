@@ -3,6 +3,7 @@ package io.countersign.admin.internal.backup;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.host.SecretMove;
 import io.countersign.admin.internal.host.SiteApprovers;
 import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.deploy.config.NodeConfig;
@@ -20,6 +21,9 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.guard.Mark;
 import io.countersign.protocol.guard.Reading;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.token.Protection;
+import io.countersign.protocol.internal.token.TokenChoice;
+import io.countersign.protocol.internal.token.TokenKey;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.log.Restoration;
 import java.io.IOException;
@@ -43,10 +47,12 @@ final class Restorer {
   private final RingFolder folder;
   private final KnownRing known;
   private final Listener listener;
+  private final Optional<TokenChoice> token;
   private final Clock clock = Clock.systemUTC();
 
   /** The caller holds the lock of the {@link #workspace}. */
-  Restorer(Path home, KnownRing known, Listener listener) {
+  Restorer(Path home, KnownRing known, Listener listener, Optional<TokenChoice> token) {
+    this.token = token;
     this.listener = listener;
     this.home = home;
     this.folder = RingFolder.of(home, known.ring().name());
@@ -132,6 +138,15 @@ final class Restorer {
   private List<String> unpack(BackupFile file, byte[] key) throws IOException {
     Ring.Party party = party(file);
     Path staged = folder.stagedRestore(party.name());
+    if (token.isPresent() && SecretMove.ROLES.contains(party.role())) {
+      TokenKey under = Protection.enrol(staged, token.get(), party.name()).key();
+      listener.progress(party.name() + ": " + SecretMove.summary(Optional.of(under)));
+    } else if (Files.exists(Parties.place(folder, party).resolve(Protection.FILE))) {
+      listener.progress(
+          "WARNING: "
+              + party.name()
+              + " had a token, but without --token its secrets are restored as plain files");
+    }
     Archive.Visitor unpacker = Archive.into(PrivateFiles.folder(staged));
     file.open(key, content -> Archive.read(content, unpacker));
     // Commands would signal the processes that its pid files name.

@@ -125,6 +125,10 @@ public final class StandbyWatch {
       } else {
         receive(header);
       }
+      if (restore.token().isPresent()) {
+        // A wrong token or PIN must show now too.
+        restore.token().get().prove(header.party(), /* generate= */ true);
+      }
       StandbyReport report = StandbyReport.watch(folder, header.copy());
       try (ProcessLock held = report.begin()) {
         Objects.requireNonNull(held);

@@ -11,6 +11,7 @@ import io.countersign.deploy.guard.Destruction;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.token.Protection;
 import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.LogInUse;
 import java.io.IOException;
@@ -53,6 +54,9 @@ public record PassphraseMove(
       throw new AdminException(Reason.LOCAL, config.node() + " is not a device: name one");
     }
 
+    require(
+        Protection.of(file.toAbsolutePath().resolveSibling("")).isEmpty(),
+        config.node() + " keeps all its secrets under a token: use 'countersign node protect'");
     try {
       FileLogStore lock = FileLogStore.open(config.log());
       try (lock) {

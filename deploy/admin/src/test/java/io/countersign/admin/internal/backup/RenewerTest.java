@@ -5,18 +5,26 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.host.NodeSettings;
+import io.countersign.admin.internal.host.SecretMove;
 import io.countersign.admin.internal.join.Installation;
 import io.countersign.admin.internal.join.Welcome;
 import io.countersign.admin.internal.party.Newcomer;
 import io.countersign.admin.internal.party.PartyChanges;
+import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.token.ProtectedFiles;
+import io.countersign.protocol.internal.token.Protection;
+import io.countersign.protocol.internal.token.SoftToken;
+import io.countersign.protocol.internal.token.TokenKey;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -158,6 +166,37 @@ class RenewerTest {
     storeAnswers("");
     assertThat(renewer.renew(ring, TOMORROW)).isEmpty();
     assertThat(files(vault)).containsExactly(name(1));
+  }
+
+  @Test
+  void aBackupWaitsForTheTokenAndThenNeedsItNoMore(@TempDir Path hsm, @TempDir Path restored)
+      throws Exception {
+    Path conf = folder().node(NODE).config();
+    byte[] identity = Files.readAllBytes(conf.resolveSibling("keys/identity.pem"));
+    SoftToken token = SoftToken.in(hsm.resolve("lost"));
+    new SecretMove(conf, Listener.SILENT).to(Optional.of(token.choice()), true);
+    ProtectedFiles.forget();
+    token.withdraw();
+    Renewer renewer = renewer();
+    assertThat(renewer.renew(ring, NOW)).contains("connect the token");
+    token.putBack();
+    assertThat(renewer.renew(ring, NOW)).isEmpty();
+
+    TokenKey next =
+        Protection.enrol(restored, SoftToken.in(hsm.resolve("new")).choice(), NODE).key();
+    Archive.Visitor unpacker = Archive.into(restored);
+    PartyContent.of(conf, NodeConfigReader.read(conf))
+        .visit(
+            (name, content) -> {
+              assertThat(name).doesNotContain("token");
+              unpacker.entry(name, content);
+            });
+    unpacker.entry("keys/token.json", InputStream.nullInputStream());
+    assertThat(restored.resolve("keys/token.json")).doesNotExist();
+    token.withdraw();
+    ProtectedFiles.forget();
+    assertThat(ProtectedFiles.keyId(restored.resolve("keys/identity.pem"))).contains(next.id());
+    assertThat(SecretFile.read(restored.resolve("keys/identity.pem"))).isEqualTo(identity);
   }
 
   @Test

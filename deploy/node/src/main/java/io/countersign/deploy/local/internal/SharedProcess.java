@@ -10,6 +10,7 @@ import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.node.internal.SharedNode;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.token.Protection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -59,6 +60,9 @@ public final class SharedProcess implements NodeCommand {
     if (!config.listen().host().matches("127(\\.[0-9]+){3}|localhost|\\[?::1]?")) {
       return Optional.of(
           config.node() + " has the address " + config.listen() + ", which is not loopback");
+    }
+    if (Files.exists(config.recordFile().resolveSibling(Protection.FILE))) {
+      return Optional.of(config.node() + " keeps its secrets under a token");
     }
     if (config.part() instanceof NodeConfig.DevicePart device) {
       Path folder = device.shares().toAbsolutePath().resolveSibling("");

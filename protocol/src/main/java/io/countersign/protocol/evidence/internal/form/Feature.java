@@ -90,6 +90,8 @@ public enum Feature {
   /** Shares that are open for an order wait longer for a new device. */
   HOLDS_FOR_NEW_DEVICES(6),
 
+  /** A device's backup can hold former passphrases, which its locked shares are still under. */
+  FORMER_PASSPHRASES(6),
   /** One person pauses signing, and a quorum resumes it. */
   PAUSES(6);
 

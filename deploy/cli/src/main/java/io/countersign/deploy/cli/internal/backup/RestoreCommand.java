@@ -16,6 +16,7 @@ import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.ProposerOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.TokenOptions;
 import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.LocalRing;
@@ -54,6 +55,7 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private TrustOptions trust = new TrustOptions();
+  @Mixin private TokenOptions token = new TokenOptions();
   @Mixin private Custodians custodians = new Custodians();
   @Mixin private RestoreRecordOptions record = new RestoreRecordOptions();
 
@@ -99,7 +101,8 @@ public final class RestoreCommand implements Callable<Integer> {
             trust.value(),
             custodians.cards(options.isNonInteractive()),
             answers,
-            record.listener(options));
+            record.listener(options),
+            token.choice());
     Restore.Result result =
         store.isPresent()
             ? restore.store(paths, store.get().toAbsolutePath())
@@ -128,7 +131,8 @@ public final class RestoreCommand implements Callable<Integer> {
             trust.value(),
             cards,
             answers,
-            record.listener(options));
+            record.listener(options),
+            token.choice());
     return finish(
         ((Restore.Restored) new StandbyWatch(restore, paths.get(0), downtime).takeOver(replace))
             .tickets());

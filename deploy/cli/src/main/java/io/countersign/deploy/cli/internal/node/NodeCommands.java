@@ -7,6 +7,7 @@ import io.countersign.deploy.cli.internal.member.ConfigureCommand;
 import io.countersign.deploy.cli.internal.member.InstallCommand;
 import io.countersign.deploy.cli.internal.member.MovePassphraseCommand;
 import io.countersign.deploy.cli.internal.member.NewNodeCommand;
+import io.countersign.deploy.cli.internal.member.ProtectCommand;
 import io.countersign.deploy.cli.internal.notify.NotifyCommand;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -41,6 +42,7 @@ import picocli.CommandLine.Parameters;
       NewNodeCommand.class,
       InstallCommand.class,
       ConfigureCommand.class,
+      ProtectCommand.class,
       MovePassphraseCommand.class,
       UpdateCommand.class,
       AcceptRollbackCommand.class,

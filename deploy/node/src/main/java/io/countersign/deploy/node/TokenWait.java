@@ -1,0 +1,60 @@
+package io.countersign.deploy.node;
+
+import io.countersign.client.internal.Ticker;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.internal.SecretPaths;
+import io.countersign.deploy.systemd.internal.Readiness;
+import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.internal.token.ProtectedFiles;
+import io.countersign.protocol.internal.token.TokenException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Holds back a node's start until its token opens its secrets. No silence is counted meanwhile. */
+final class TokenWait {
+  private static final Logger LOG = LoggerFactory.getLogger(TokenWait.class);
+
+  private TokenWait() {}
+
+  /** Returns at once for a node without a token. Later readings of these files need none. */
+  static void untilOpen(NodeConfig config) {
+    String reported = "";
+    for (String problem = problem(config); !problem.isEmpty(); problem = problem(config)) {
+      if (!problem.equals(reported)) {
+        LOG.error("{} waits for its token: {}", config.node(), problem);
+        Readiness.report(); // The machine's boot must not wait too.
+        Readiness.status("waits for its token: " + problem);
+        reported = problem;
+      }
+      try {
+        Ticker.SYSTEM.sleep(TokenWatch.RETRY);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new NodeStopException(NodeExit.UNAVAILABLE, problem, e);
+      }
+    }
+    if (!reported.isEmpty()) {
+      LOG.info("the token of {} works again", config.node());
+      Readiness.status("");
+    }
+  }
+
+  private static String problem(NodeConfig config) {
+    for (Path file : SecretPaths.of(config)) {
+      try {
+        if (ProtectedFiles.isEncrypted(file)) {
+          Arrays.fill(SecretFile.read(file), (byte) 0);
+        }
+      } catch (TokenException e) {
+        return Causes.of(e);
+      } catch (IOException e) {
+        throw new NodeStopException(NodeExit.CONFIG, file + " cannot be read: " + Causes.of(e), e);
+      }
+    }
+    return "";
+  }
+}
