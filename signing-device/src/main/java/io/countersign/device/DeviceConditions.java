@@ -4,6 +4,7 @@ import io.countersign.device.internal.check.PauseFile;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.internal.token.TokenState;
 import io.countersign.protocol.log.Restoration;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ record DeviceConditions(DeviceSetup setup, ShareLocks locks, StoredShares stored
 
   private boolean isDamaged(Ring ring, Ring.KeySet key) {
     return !locks.governs(key.name())
+        && setup.shares().token().map(TokenState::works).orElse(true)
         && setup.vault().isOf(ring, setup.name())
         && !setup.vault().problems().isEmpty();
   }

@@ -31,6 +31,7 @@ import io.countersign.device.internal.core.Step;
 import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.device.internal.log.CertificateCopies;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.internal.node.DeviceToken;
 import io.countersign.protocol.internal.node.ExcerptMessage;
 import io.countersign.protocol.internal.node.RecordBacklog;
 import io.countersign.protocol.internal.node.RecordRange;
@@ -510,6 +511,10 @@ public final class SigningDevice {
     List<String> ready = locks.ready();
     List<DeviceProtocol.AlarmCount> alarms = new ArrayList<>(setup.gate().raised());
     conditions.find(ready).forEach(one -> alarms.add(one.alarm()));
+    setup
+        .shares()
+        .token()
+        .ifPresent(token -> alarms.addAll(DeviceToken.of(setup.name(), token).alarms()));
     return new DeviceProtocol.DeviceState(
         report.id(),
         setup.name(),

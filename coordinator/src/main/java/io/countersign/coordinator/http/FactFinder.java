@@ -181,7 +181,9 @@ final class FactFinder {
   }
 
   Signs signs() {
-    Signs known = callers.signs(setup.ring()).with(SignWatch.get(asker.system()).signs().signs());
+    Signs probed = SignWatch.get(asker.system()).signs();
+    Signs known =
+        new Signs(callers.signs(setup.ring()).signs(), probed.deviceTokens()).with(probed.signs());
     return Duration.ofSeconds(asker.system().uptime()).compareTo(RECONNECTING) < 0
             && !Cures.isLocal(setup.ring())
         ? known.with(List.of(new Sign(setup.coordinator(), Sign.STARTING, 0, "")))

@@ -73,6 +73,10 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
         .receipts()
         .map(known -> new StandbyFindings(ring, known, facts.now()).find())
         .ifPresent(findings::addAll);
+    shares.ifPresent(
+        known ->
+            new TokenFindings(known, signs.orElse(Signs.NONE).deviceTokens(), facts)
+                .explain(findings));
     RefreshFindings.of(ring, facts.now()).ifPresent(findings::add);
     UpgradeFindings.of(ring).ifPresent(findings::add);
     findings.addAll(ExpiryFindings.ofConsoles(ring, signs.orElse(Signs.NONE), facts.now()));

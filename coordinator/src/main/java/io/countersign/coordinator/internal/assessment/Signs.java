@@ -1,5 +1,10 @@
 package io.countersign.coordinator.internal.assessment;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.node.DeviceToken;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -10,15 +15,33 @@ import java.util.stream.Stream;
  * Signs of life: the last observed states of the parties that {@code GET /v1/status} leaves out;
  * the JSON of {@code GET /v1/signs}.
  */
-public record Signs(List<Sign> signs) {
+public record Signs(List<Sign> signs, List<DeviceToken> deviceTokens) {
   public static final Signs NONE = new Signs(List.of());
+
+  public Signs(List<Sign> signs) {
+    this(signs, List.of());
+  }
+
+  /** Earlier releases send no {@code deviceTokens}. */
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  static Signs read(JsonNode json) {
+    return new Signs(
+        list(json.path("signs"), Sign.class), list(json.path("deviceTokens"), DeviceToken.class));
+  }
+
+  private static <T> List<T> list(JsonNode array, Class<T> type) {
+    List<T> all = new ArrayList<>();
+    array.forEach(one -> all.add(Json.readIgnoringUnknown("api", Json.write(one), type)));
+    return List.copyOf(all);
+  }
 
   /** Returns a copy in which the given signs replace those of the same parties. */
   public Signs with(List<Sign> better) {
     Set<String> names = better.stream().map(Sign::name).collect(Collectors.toSet());
     return new Signs(
         Stream.concat(signs.stream().filter(one -> !names.contains(one.name())), better.stream())
-            .toList());
+            .toList(),
+        deviceTokens);
   }
 
   Optional<Sign> of(String name) {

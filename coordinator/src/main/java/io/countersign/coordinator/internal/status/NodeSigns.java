@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.node.ConsoleExpiry;
+import io.countersign.protocol.internal.node.DeviceToken;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -43,7 +44,19 @@ record NodeSigns(Ring ring, HealthBoard board, Instant now) {
         .filter(card -> !card.revoked())
         .flatMap(card -> KeptCards.of(ring, board.latest(), card).stream())
         .forEach(card -> all.add(dated(card)));
-    return new Signs(all);
+    return new Signs(
+        all,
+        ring.inForce(Role.DEVICE).stream().flatMap(one -> token(one.name()).stream()).toList());
+  }
+
+  private Optional<DeviceToken> token(String name) {
+    return board
+        .latest()
+        .device(name)
+        .flatMap(
+            device ->
+                DeviceToken.in(name, device.state().alarms())
+                    .map(token -> device.reachable() ? token : token.outdated()));
   }
 
   /** Returns a sign whose detail is the end of the certificate of a node's console. */

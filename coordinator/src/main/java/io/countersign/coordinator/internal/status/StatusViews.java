@@ -10,6 +10,7 @@ import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.DeviceToken;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import io.countersign.protocol.wire.AgentProtocol;
@@ -101,6 +102,7 @@ public final class StatusViews {
             .map(out -> new StatusView.LockedOutView(out.sender(), out.times(), out.leftMillis()))
             .toList(),
         state.alarms().stream()
+            .filter(alarm -> !DeviceToken.isPart(alarm))
             .map(a -> new StatusView.AlarmView(a.event(), a.severity(), Math.max(0, a.count())))
             .toList());
   }

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.coordinator.CountsView;
 import io.countersign.coordinator.internal.assessment.Sign;
+import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.HealthBoard;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord.PartyEntry;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.DeviceToken;
 import io.countersign.protocol.testing.RingForge;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -49,6 +52,10 @@ class AgesTest {
   }
 
   private static Health health(boolean reachable) {
+    return health(reachable, List.of());
+  }
+
+  private static Health health(boolean reachable, List<DeviceProtocol.AlarmCount> alarms) {
     var state =
         new DeviceProtocol.DeviceState(
             1,
@@ -65,7 +72,7 @@ class AgesTest {
             0,
             0,
             List.of(),
-            List.of());
+            alarms);
     var device = new Health.Device(reachable, false, Instant.EPOCH, Instant.EPOCH, state);
     return new Health(Map.of(DEVICE, device), Map.of(), Map.of(), Map.of());
   }
@@ -87,6 +94,25 @@ class AgesTest {
         .containsExactly(new CountsView.SourceAge(DEVICE, SOURCE, 700));
     board.write(health(false));
     assertThat(Ages.ofSources(ring, board)).isEmpty();
+  }
+
+  @Test
+  void aTokenReachesTheApiAndOutlastsItsDevice() {
+    HealthBoard board = new HealthBoard();
+    NodeSigns signs = new NodeSigns(guarded(), board, Instant.EPOCH);
+    DeviceToken token =
+        new DeviceToken(DEVICE, "absent", "long name ".repeat(10), "0123456789abcdef");
+    board.write(health(true, token.alarms()));
+    assertThat(Json.readIgnoringUnknown("api", Json.write(signs.all()), Signs.class).deviceTokens())
+        .containsExactly(token);
+    board.write(health(false, token.alarms()));
+    assertThat(signs.all().deviceTokens()).containsExactly(token.outdated());
+    board.write(health(true));
+    assertThat(signs.all().deviceTokens()).isEmpty();
+
+    byte[] ofEarlierRelease = Json.write(Map.of("signs", signs.all().signs()));
+    assertThat(Json.readIgnoringUnknown("api", ofEarlierRelease, Signs.class))
+        .isEqualTo(signs.all());
   }
 
   @Test

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ class TokenCeremonyTest {
   @TempDir private Path hsm;
 
   @Test
+  @Tag("slow")
   @SuppressWarnings("AddressSelection") // A literal address has no alternatives.
   void aDeviceHasNoPlainSecretDuringOrAfterItsCeremony() throws Exception {
     Clock clock = Clock.systemUTC();

@@ -22,6 +22,8 @@ import io.countersign.protocol.internal.backup.CopyReceipt;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.internal.node.DeviceToken;
+import io.countersign.protocol.internal.token.TokenProblem;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
@@ -32,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -328,6 +331,68 @@ class AssessmentTest {
     assertThat(found.cure().get(0).condition()).isEmpty();
     assertThat(found.sentence())
         .contains("if its directory is lost, run 'countersign device replace device-3");
+  }
+
+  /** Gives the first devices tokens with these serial numbers, the first of them in this state. */
+  private void tokens(String state, String... serials) {
+    reports
+        .signs(allUpBut(""))
+        .tokens(
+            IntStream.range(0, serials.length)
+                .mapToObj(
+                    i ->
+                        new DeviceToken(
+                            DEVICES.get(i),
+                            i == 0 ? state : DeviceToken.WORKS,
+                            "HSM, t, " + serials[i],
+                            "key" + i))
+                .toList());
+  }
+
+  @Test
+  void eachProblemOfATokenIsOneFindingWithACure() {
+    tokens(DeviceToken.WORKS, "10");
+    assertThat(assessment().findings()).isEmpty();
+    for (TokenProblem problem : TokenProblem.values()) {
+      boolean slow = problem == TokenProblem.SLOW;
+      tokens(DeviceToken.label(problem), "10");
+      reports.state(slow ? "up" : "no-shares", "device-1");
+      assertThat(
+              only("token-" + DeviceToken.label(problem), slow ? State.ADVICE : State.NEEDS_STEP)
+                  .cure()
+                  .get(0)
+                  .condition())
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void aLostTokenIsRestoredUnderANewOne() {
+    backUp("device-1", "ada", "bo", "cy");
+    tokens("replaced", "10");
+    assertThat(only("token-replaced", State.NEEDS_STEP).sentence())
+        .contains("until it stops", "--replace --token URI");
+  }
+
+  @Test
+  void aKeyMustOutliveAllTokens() {
+    tokens(DeviceToken.WORKS, "10", "20", "30");
+    backUp("device-1", "ada", "bo", "cy");
+    assertThat(commands(only("token-without-backup", State.NEEDS_STEP)))
+        .containsExactly("backup device-2 device-3 --custodians NAMES --need 2");
+    backUp("device-2", "ada", "bo", "cy");
+    assertThat(assessment().findings()).isEmpty();
+    assertThat(Assessment.of(reports.facts().with(CopyReceipts.NONE)).findings())
+        .extracting(Finding::cause)
+        .contains("token-without-backup");
+  }
+
+  @Test
+  void aThresholdOfDevicesMustNotShareAToken() {
+    DEVICES.forEach(device -> backUp(device, "ada", "bo", "cy"));
+    tokens(DeviceToken.WORKS, "10", "20", "10");
+    assertThat(only("token-shared", State.ADVICE).subject())
+        .isEqualTo("devices device-1, device-3");
   }
 
   @Test

@@ -6,6 +6,7 @@ import io.countersign.coordinator.StatusView;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.internal.node.DeviceToken;
 import io.countersign.protocol.testing.TestRing;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -55,6 +56,12 @@ final class TestReports {
   /** Has all parties assessed, with this evidence. */
   TestReports signs(List<Sign> all) {
     signs = Optional.of(new Signs(all));
+    return this;
+  }
+
+  /** Adds the devices' tokens to the signs. */
+  TestReports tokens(List<DeviceToken> all) {
+    signs = signs.map(known -> new Signs(known.signs(), all));
     return this;
   }
 

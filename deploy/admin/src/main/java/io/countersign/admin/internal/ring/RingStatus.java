@@ -18,6 +18,7 @@ import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.LiveGrant;
 import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.assessment.PauseFindings;
+import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.coordinator.internal.status.PolicyDetails;
@@ -28,6 +29,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.internal.node.DeviceToken;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.time.Clock;
@@ -49,6 +51,7 @@ public record RingStatus(
     List<CopyState> copies,
     RunningBuilds running,
     List<PauseView> pauses,
+    List<DeviceToken> deviceTokens,
     Assessment assessment) {
   /** What takes longer is shown as unknown, and left to {@code doctor}. */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -86,6 +89,7 @@ public record RingStatus(
         facts.copies().stream().map(copy -> StandbyReport.judge(folder, copy)).toList(),
         running,
         PauseFindings.inForce(facts.pauses()),
+        reports.signs().orElse(Signs.NONE).deviceTokens(),
         UnfinishedChange.addTo(Assessment.of(facts), folder, session.api())
             .with(LocalFindings.of(folder))
             .with(MixedFormats.find(session.ring(), session.api())));
@@ -96,6 +100,7 @@ public record RingStatus(
         withMargins()
             .putPOJO("software", running.json(ring.software()))
             .putPOJO("grants", grants)
+            .putPOJO("deviceTokens", deviceTokens)
             .putPOJO("parties", assessment.parties())
             .putPOJO("findings", assessment.findings());
     return PolicyDetails.exist(ring)

@@ -20,6 +20,8 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +29,8 @@ import java.util.stream.Stream;
  *
  * @param machine the checks of this machine's files and processes
  * @param findings the ring's assessment, and what this machine knows of its standbys and services
- * @param hosted those of the findings that are about the units of a site's host
+ * @param hosted those of the findings that are about the units of a site's host, or its nodes'
+ *     tokens
  */
 public record Examination(Diagnosis machine, List<Finding> findings, List<Finding> hosted) {
   /** Runs all checks. A failed check does not prevent the others. */
@@ -45,7 +48,9 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
     boolean site =
         SystemPlace.forHome(HostFindings.home(ring)).isPresent()
             && !Files.exists(ring.run().resolve("supervisor.lock"));
-    List<Finding> hosted = site ? hosted(ring, clock) : List.of();
+    Map<String, Finding> tokens = tokens(ring, site, clock);
+    List<Finding> hosted =
+        joined(List.copyOf(tokens.values()), site ? hosted(ring, clock) : List.of());
     if (!Files.isDirectory(ring.path())) {
       if (site && !Files.isDirectory(ring.ceremony())) {
         return new Examination(
@@ -61,6 +66,12 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
     List<Finding> findings = requester.assessment().with(LocalFindings.of(ring)).findings();
     parts.add(MachineCheck.of(ring.path()));
     for (String node : ring.nodeNames()) {
+      if (tokens.containsKey(node) && tokens.get(node).state().isFault()) {
+        parts.add(
+            Diagnoses.wrong(
+                node, "its files cannot be checked without its token: see its finding"));
+        continue;
+      }
       // Its old records would make renewed certificates look expired.
       Diagnosis files =
           SiteApprovers.in(ring).isDormant(node)
@@ -75,6 +86,26 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
       parts.add(Diagnoses.group("service", requester.parts()));
     }
     return new Examination(Diagnoses.group(name, parts), joined(hosted, findings), hosted);
+  }
+
+  /** Returns the problems of the nodes' tokens, by node. */
+  private static Map<String, Finding> tokens(RingFolder ring, boolean site, Clock clock) {
+    Map<String, Finding> found = new TreeMap<>();
+    for (String node : ring.nodeNames()) {
+      TokenCheck.of(ring.node(node), site, clock)
+          .map(one -> SiteApprovers.in(ring).isDormant(node) ? ofUnusedNode(one) : one)
+          .ifPresent(one -> found.put(node, one));
+    }
+    return found;
+  }
+
+  private static Finding ofUnusedNode(Finding one) {
+    return new Finding(
+        one.cause(),
+        one.subject(),
+        Finding.State.ADVICE,
+        "is unused, but " + one.text(),
+        one.cure());
   }
 
   private static List<Finding> hosted(RingFolder ring, Clock clock) throws InterruptedException {

@@ -74,6 +74,7 @@ final class NodeCheck {
 
   private void look() {
     Optional<NodeConfig> config = configuration();
+    TokenCheck.files(folder.path()).ifPresent(parts::add);
     config.ifPresent(this::keys);
     validator();
     boolean runs = process();

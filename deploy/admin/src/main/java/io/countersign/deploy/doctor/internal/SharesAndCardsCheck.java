@@ -15,6 +15,7 @@ import io.countersign.protocol.engine.internal.Vaults;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.internal.token.ProtectedFiles;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -67,6 +68,7 @@ final class SharesAndCardsCheck {
         .passphrase()
         .plainFile()
         .filter(file -> !keys.isEmpty() && file.toAbsolutePath().startsWith(folder))
+        .filter(SharesAndCardsCheck::isPlain)
         .map(
             file ->
                 Diagnoses.of(
@@ -74,7 +76,15 @@ final class SharesAndCardsCheck {
                     Verdict.NOTE,
                     "lies beside the shares of %s, so a copy of the device's directory gives them away:"
                             .formatted(String.join(", ", keys))
-                        + " fine for a trial ring; otherwise run countersign node move-passphrase"));
+                        + " fine for a trial ring; otherwise run countersign node protect"));
+  }
+
+  private static boolean isPlain(Path file) {
+    try {
+      return !ProtectedFiles.isEncrypted(file);
+    } catch (IOException e) {
+      return false; // The check of the shares reports it.
+    }
   }
 
   private static Diagnosis shares(String name, NodeConfig.DevicePart device, Ring ring) {

@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.internal.node.DeviceToken;
 import io.countersign.protocol.internal.pause.Pause;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,6 +42,7 @@ final class StatusSummary {
     lines.add(row("approvers", approvers(status)));
     lines.addAll(rows("keys", keys(found)));
     lines.add(row("backups", backups(found)));
+    lines.addAll(rows("tokens", tokens(found)));
     lines.addAll(rows("nodes", otherNodes(found)));
     lines.addAll(rows("alarms", alarms(status)));
     lines.addAll(rows("requests", requests(status)));
@@ -74,6 +76,24 @@ final class StatusSummary {
         status.devices().stream().filter(device -> !device.state().equals("revoked")),
         StatusView.DeviceView::state,
         StatusView.DeviceView::name);
+  }
+
+  private static List<String> tokens(RingStatus found) {
+    if (found.deviceTokens().isEmpty()) {
+      return List.of();
+    }
+    Map<String, String> states = new HashMap<>();
+    found.deviceTokens().forEach(token -> states.put(token.device(), token.state()));
+    return List.of(
+        grouped(
+                found.status().devices().stream()
+                    .filter(device -> !device.state().equals("revoked")),
+                device ->
+                    states.getOrDefault(
+                        device.name(),
+                        device.state().equals(Sign.DOWN) ? DeviceToken.UNKNOWN : "none"),
+                StatusView.DeviceView::name)
+            + " (as the devices report)");
   }
 
   /** Only those that are not up, since they have no row of their own. */

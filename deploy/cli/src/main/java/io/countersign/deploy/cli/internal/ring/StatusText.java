@@ -56,6 +56,12 @@ final class StatusText {
       section(lines, "software", found.running().lines(software));
     }
     section(lines, "parties", parties(found.assessment().parties()));
+    section(
+        lines,
+        "tokens, as the devices report them",
+        found.deviceTokens().stream()
+            .map(one -> "%-10s %s  %s".formatted(one.device(), one.state(), one.description()))
+            .toList());
     section(lines, "locks", LockText.lines(found.locks(), found.ring()));
     section(lines, "delegations", found.delegations().stream().map(DelegationText::line).toList());
     section(lines, "grants", found.grants().stream().map(LiveGrant::line).toList());

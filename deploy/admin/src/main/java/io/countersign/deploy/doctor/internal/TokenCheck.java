@@ -1,0 +1,114 @@
+package io.countersign.deploy.doctor.internal;
+
+import io.countersign.admin.internal.host.RingHome;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.coordinator.internal.assessment.TokenTrouble;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.doctor.Diagnosis;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.internal.token.ProtectedFiles;
+import io.countersign.protocol.internal.token.Protection;
+import io.countersign.protocol.internal.token.TokenException;
+import io.countersign.protocol.internal.token.TokenKey;
+import io.countersign.protocol.internal.token.TokenProblem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileVisitOption;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Calls a node's PKCS#11 token once, before the checks that would each wait for it. */
+final class TokenCheck {
+  private static final Duration SLOW = Duration.ofSeconds(15);
+
+  private TokenCheck() {}
+
+  /**
+   * Returns the problem of a node's token, if it has one.
+   *
+   * @param site true if systemd runs the node
+   */
+  static Optional<Finding> of(RingFolder.NodeFolder node, boolean site, Clock clock) {
+    try {
+      Optional<Protection> protection = Protection.of(node.path());
+      if (protection.isEmpty()) {
+        return Optional.empty();
+      }
+      Instant start = clock.instant();
+      try {
+        protection.get().check();
+      } catch (TokenException e) {
+        return Optional.of(finding(node, site, e.problem(), " (" + e.getMessage() + ")"));
+      }
+      Duration took = Duration.between(start, clock.instant());
+      return took.compareTo(SLOW) < 0
+          ? Optional.empty()
+          : Optional.of(
+              finding(node, site, TokenProblem.SLOW, " (a call took " + took.toSeconds() + " s)"));
+    } catch (IOException | ConfigException | EvidenceException e) {
+      return Optional.empty(); // NodeCheck reports damaged files.
+    }
+  }
+
+  /** Checks, without calling the token, that all of a node's secrets are under it. */
+  static Optional<Diagnosis> files(Path node) {
+    try {
+      Optional<Protection> protection = Protection.of(node);
+      if (protection.isEmpty()) {
+        return Optional.empty();
+      }
+      TokenKey key = protection.get().key();
+      List<Path> others = new ArrayList<>();
+      try (Stream<Path> files = Files.walk(node, 2, FileVisitOption.FOLLOW_LINKS)) {
+        for (Path file :
+            files
+                .filter(one -> ProtectedFiles.isSecret(node.relativize(one).toString()))
+                .toList()) {
+          if (!ProtectedFiles.keyId(file).equals(Optional.of(key.id()))) {
+            others.add(node.relativize(file));
+          }
+        }
+      }
+      return Optional.of(
+          others.isEmpty() && protection.get().keys().size() == 1
+              ? Diagnoses.good("token", key.description())
+              : Diagnoses.wrong(
+                  "token",
+                  (others.isEmpty()
+                          ? "a move to it is unfinished"
+                          : "it does not protect " + others)
+                      + ": stop the node, and repeat 'countersign node protect'"));
+    } catch (IOException | UncheckedIOException e) {
+      return Optional.of(Diagnoses.wrong("token", Causes.of(e)));
+    }
+  }
+
+  private static Finding finding(
+      RingFolder.NodeFolder node, boolean site, TokenProblem problem, String detail)
+      throws IOException {
+    NodeConfig config = NodeConfigReader.read(node.config());
+    Ring ring = RingHome.ringOf(config);
+    return new TokenTrouble(ring, node.name(), problem)
+        .finding(
+            (config.role() == Role.DEVICE ? "device " : "approvers' node ") + node.name(),
+            detail,
+            site
+                ? new HostCures(ring, node).replaceFiles()
+                : List.of(
+                    Step.byHand("restore or replace the node, as docs/operate/recovery.md says")));
+  }
+}
