@@ -9,6 +9,7 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.RecordFolder;
+import io.countersign.deploy.config.internal.VerifiedRecords;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Custody;
@@ -37,7 +38,7 @@ public final class StandbyFeed {
   /** The device on this machine. */
   interface Device {
     /** Returns the ring by the device's own records. */
-    Ring ring() throws InterruptedException;
+    Ring ring() throws IOException, InterruptedException;
 
     void seal(Ring.Party party, String copy) throws IOException;
   }
@@ -61,8 +62,9 @@ public final class StandbyFeed {
     Device local =
         new Device() {
           @Override
-          public Ring ring() throws InterruptedException {
-            return sealer.ring(device);
+          public Ring ring() throws IOException {
+            // No key is opened here, so that a feed that starts before its token waits for it.
+            return VerifiedRecords.OWN.read(node.recordFile(), node.recordPin());
           }
 
           @Override
