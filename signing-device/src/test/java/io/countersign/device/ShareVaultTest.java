@@ -85,6 +85,34 @@ class ShareVaultTest {
   }
 
   @Test
+  void aKeptPassphraseServesUntilTheVaultDisarms() throws IOException {
+    byte[] share = Files.readAllBytes(file("main-add-0"));
+    ShareSource withoutToken =
+        new ShareSource() {
+          @Override
+          public ShareVault open() {
+            throw new AssertionError();
+          }
+
+          @Override
+          public boolean has(String key, PublicRecord record) {
+            return true;
+          }
+        };
+    try (ShareVault vault = ShareVault.closed(Bench.ENGINE)) {
+      ShareVault loaded = open();
+      loaded.keep(PASSPHRASE);
+      vault.arm(loaded);
+      try (VaultKey key = vault.keyOf(share, withoutToken)) {
+        key.open(share).close();
+      }
+      vault.disarm();
+      assertThatThrownBy(() -> loaded.keyOf(share, withoutToken))
+          .hasMessageContaining("no passphrase");
+    }
+  }
+
+  @Test
   void neverOverwritesAShare() throws IOException {
     byte[] before = Files.readAllBytes(file("main-add-2"));
     Files.delete(file("main-add-0"));

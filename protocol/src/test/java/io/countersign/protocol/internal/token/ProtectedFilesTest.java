@@ -12,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +99,21 @@ class ProtectedFilesTest {
     assertThatThrownBy(() -> Protection.enrol(node, token.choice(), "amber"))
         .hasMessageContaining("can be exported");
     assertThat(node).isEmptyDirectory();
+  }
+
+  @Test
+  @Tag("slow")
+  void aLibraryThatHangsOrDiesOnlyFailsTheCall() throws Exception {
+    Token token = SoftToken.in(hsm).choice().tokenOf("amber");
+    Token dying = new Token(token.module(), Map.of(), "k", Map.of("JAVA_TOOL_OPTIONS", "-Xnone"));
+    assertThatThrownBy(() -> new TokenProcess(dying, SECRET, "").key(false))
+        .hasMessageContaining("without an answer");
+
+    Files.delete(hsm.resolve("conf"));
+    assertThat(new ProcessBuilder("mkfifo", hsm.resolve("conf").toString()).start().waitFor())
+        .isZero();
+    assertThatThrownBy(() -> new TokenProcess(token, SECRET, "").key(false))
+        .hasMessageContaining("did not answer");
   }
 
   @Test

@@ -38,6 +38,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -146,6 +147,7 @@ class SecretMoveTest {
     return all;
   }
 
+  @Tag("slow")
   @Test
   void aMoveThatIsKilledAtEveryStepLosesNothing() throws Exception {
     new PassphraseMove(null, null, home.resolve("elsewhere"), null).applyTo(file("node.conf"));
