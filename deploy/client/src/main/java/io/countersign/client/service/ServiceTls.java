@@ -1,5 +1,6 @@
 package io.countersign.client.service;
 
+import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.internal.io.KeyStores;
 import java.io.ByteArrayInputStream;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManager;
@@ -27,9 +27,7 @@ final class ServiceTls {
     try {
       KeyStore anchors = KeyStore.getInstance("PKCS12");
       anchors.load(null, null);
-      for (Certificate certificate :
-          CertificateFactory.getInstance("X.509")
-              .generateCertificates(new ByteArrayInputStream(content))) {
+      for (Certificate certificate : CertificateReader.parse(content)) {
         anchors.setCertificateEntry("ca-" + anchors.size(), certificate);
       }
       if (anchors.size() == 0 || content.length > MAX_BYTES) {

@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -170,7 +171,12 @@ public final class RingFileReader {
     String certificate = "";
     if (problems.trusted("certificate of manufacturer " + Name.printable(name), file)) {
       try {
-        certificate = CertificateReader.read(file).get(0).hex();
+        List<Octets> all = CertificateReader.read(file);
+        if (all.size() > 1) {
+          throw new IOException(
+              file + " has " + all.size() + " certificates: give only the manufacturer's own");
+        }
+        certificate = all.get(0).hex();
       } catch (IOException e) {
         problems.add("manufacturer " + Name.printable(name) + ": " + Causes.of(e));
       }

@@ -44,7 +44,7 @@ public record CrlFile(OutputFile file, Optional<RevocationList> published, boole
     OutputFile file = published.isPresent() ? output.forced() : output;
     file.requireReplaceable(content -> false);
     boolean wasDer = file.content().filter(CrlFile::isDer).isPresent();
-    if (published.isPresent() && !wasDer && !output.isForced()) {
+    if (published.isPresent() && !output.isForced()) {
       requireNothingElse(path);
     }
     return new CrlFile(file, published, der || wasDer);
@@ -102,12 +102,13 @@ public record CrlFile(OutputFile file, Optional<RevocationList> published, boole
   }
 
   /** Servers often read the CRLs of a whole chain from one file. */
-  private static void requireNothingElse(Path pem) throws IOException {
-    String text = new String(TextFile.toUtf8(Files.readAllBytes(pem)), StandardCharsets.UTF_8);
-    if (text.indexOf("-----BEGIN") != text.lastIndexOf("-----BEGIN")) {
+  private static void requireNothingElse(Path file) throws IOException {
+    String text = new String(TextFile.toUtf8(Files.readAllBytes(file)), StandardCharsets.UTF_8);
+    if (text.indexOf("-----BEGIN") != text.lastIndexOf("-----BEGIN")
+        || PkiFile.CRL.read(file).size() > 1) {
       throw new AdminException(
           Reason.LOCAL,
-          pem
+          file
               + " holds further CRLs or certificates, which would be lost: name a file for this"
               + " key's CRL alone, or use --force");
     }

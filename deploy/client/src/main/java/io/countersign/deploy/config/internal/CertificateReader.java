@@ -4,17 +4,26 @@ import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Reads X.509 certificates from PEM or DER files. */
 public final class CertificateReader {
   private static final int MAX_BYTES = 256 * 1024;
+
+  /** In joined files, a boundary may follow indentation, a byte-order mark or an unended line. */
+  private static final Pattern BEFORE_BOUNDARY =
+      Pattern.compile(
+          "(?m)(?:^[ \\t\\xef\\xbb\\xbf]++|(?<=-----)[ \\t\\xef\\xbb\\xbf]*+)(?=-----(?:BEGIN|END) )");
+
+  private static final Pattern BOUNDARY =
+      Pattern.compile("(?m)^[^#\\r\\n]*?(?:BEGIN|END) CERTIFICATE-");
 
   private CertificateReader() {}
 
@@ -32,9 +41,9 @@ public final class CertificateReader {
     if (bytes.length > MAX_BYTES) {
       throw new IOException(file + " is too long to be certificates");
     }
-    try (InputStream in = new ByteArrayInputStream(bytes)) {
+    try {
       List<Octets> read = new ArrayList<>();
-      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+      for (Certificate one : parse(bytes)) {
         read.add(Octets.of(one.getEncoded()));
       }
       if (read.isEmpty()) {
@@ -46,5 +55,49 @@ public final class CertificateReader {
     } catch (StackOverflowError e) { // The JDK recurses once for each level of BER.
       throw new IOException(file + " is not a certificate: it is nested too deeply");
     }
+  }
+
+  /**
+   * Returns PEM with each boundary at the start of a line. Parsers skip other blocks as comments.
+   */
+  public static String alignedPem(byte[] bytes) {
+    return BEFORE_BOUNDARY.matcher(latin1(bytes)).replaceAll("\n");
+  }
+
+  /** Parses all certificates, and fails where the JDK would silently drop one. */
+  public static List<Certificate> parse(byte[] bytes) throws CertificateException {
+    String content = latin1(bytes);
+    boolean binary = content.indexOf(0) >= 0;
+    String aligned = binary ? content : alignedPem(bytes);
+    List<Certificate> all =
+        List.copyOf(
+            CertificateFactory.getInstance("X.509")
+                .generateCertificates(
+                    new ByteArrayInputStream(aligned.getBytes(StandardCharsets.ISO_8859_1))));
+    // The BIT STRING of a signature begins with a zero byte, so one in the rest shows unread DER.
+    String rest = aligned;
+    int armored = all.size();
+    for (Certificate one : all) {
+      String der = latin1(one.getEncoded());
+      int at = rest.indexOf(der);
+      if (at >= 0) {
+        rest = rest.substring(0, at) + rest.substring(at + der.length());
+        armored--;
+      }
+    }
+    boolean pkcs7 =
+        binary
+            && content.startsWith("0")
+            && !all.isEmpty()
+            && !content.startsWith(latin1(all.get(0).getEncoded()));
+    if (BOUNDARY.matcher(rest).results().count() > 2L * armored
+        || (!pkcs7 && rest.trim().indexOf(0) >= 0)) {
+      throw new CertificateException("a part of it cannot be read. Join only whole PEM files");
+    }
+    return all;
+  }
+
+  private static String latin1(byte[] bytes) {
+    return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 }

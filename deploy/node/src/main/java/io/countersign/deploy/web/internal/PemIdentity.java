@@ -1,9 +1,9 @@
 package io.countersign.deploy.web.internal;
 
+import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.config.internal.TextFile;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -107,7 +107,7 @@ public final class PemIdentity {
       throw new IOException(file + " is larger than 256 KiB: name a PEM file");
     }
     String text =
-        new String(bytes, StandardCharsets.UTF_8)
+        CertificateReader.alignedPem(bytes)
             .lines()
             .map(String::strip)
             .collect(Collectors.joining("\n"));
