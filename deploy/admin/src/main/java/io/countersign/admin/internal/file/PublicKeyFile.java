@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * DER or bare base64, and from an OpenSSH line, a JWK, an OpenPGP or a minisign key.
  */
 public final class PublicKeyFile {
-  private static final Pattern PEM =
+  static final Pattern PEM =
       Pattern.compile(
           "(?m)^[ \\t]*-----BEGIN (?:(?:RSA )?PUBLIC KEY|(?:NEW |X509 )?CERTIFICATE(?:"
               + " REQUEST)?)-----([^-]+)");
@@ -57,15 +57,24 @@ public final class PublicKeyFile {
   private PublicKeyFile() {}
 
   /**
-   * Reads the first key in the file.
+   * Reads the only key of a file, or that of the first certificate in a chain.
    *
    * @throws AdminException if the file holds no such public key
    */
   public static PublicKey read(Path file) throws IOException {
-    return read(file, TextFile.bytes(file, MAX_BYTES));
+    return read(file, withOneKey(file));
   }
 
-  /** As the other overload, for content that has been read. */
+  private static byte[] withOneKey(Path file) throws IOException {
+    byte[] content = TextFile.bytes(file, MAX_BYTES);
+    if (JoinedKeys.split(content).size() > 1
+        || (isOpenPgp(content) && OpenPgpKey.count(content) > 1)) {
+      throw new AdminException(Reason.LOCAL, file + " holds several keys: give a file with one");
+    }
+    return content;
+  }
+
+  /** Reads the first key of a file's content. {@link JoinedKeys} finds the others. */
   public static PublicKey read(Path file, byte[] content) {
     byte[] bytes = Arrays.copyOf(content, Math.min(content.length, MAX_BYTES + 1));
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
@@ -80,6 +89,10 @@ public final class PublicKeyFile {
           .generatePublic(spec);
     } catch (GeneralSecurityException | IOException | RuntimeException | StackOverflowError e) {
       // The ASN.1 library throws many unchecked exception types for unexpected structures.
+      Optional<String> other = OtherKeyForms.advice(text);
+      if (other.isPresent()) {
+        throw new AdminException(Reason.LOCAL, file + " " + other.get());
+      }
       String cause =
           e instanceof NoSuchAlgorithmException
               ? "holds a key that is not RSA or Ed25519"
@@ -113,7 +126,7 @@ public final class PublicKeyFile {
    * @throws AdminException if the file holds neither
    */
   public static PublicKey readRecipient(Path file) throws IOException {
-    String text = new String(TextFile.bytes(file, MAX_BYTES), StandardCharsets.ISO_8859_1);
+    String text = new String(withOneKey(file), StandardCharsets.ISO_8859_1);
     try {
       Matcher pem = PEM.matcher(text);
       if (text.stripLeading().startsWith("{")) {

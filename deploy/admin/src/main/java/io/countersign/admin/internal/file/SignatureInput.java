@@ -1,5 +1,8 @@
 package io.countersign.admin.internal.file;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -29,13 +32,22 @@ public final class SignatureInput {
   /** The object identifier of CMS SignedData, which follows the outer header. */
   private static final String CMS = "06092a864886f70d010702";
 
+  /** The first packet that {@code gpg --sign} writes: compressed data, or a one-pass signature. */
+  private static final Pattern OPENPGP_MESSAGE =
+      Pattern.compile("\\xa3[\\x01-\\x03]|[\\x90\\xc4]\\x0d\\x03");
+
+  private static final Pattern CONTAINER =
+      Pattern.compile(
+          "\"(?:signatures?|base64Signature)\"\\s*+:|/xmldsig#|pkcs7-(?:signature|mime)");
+
   private SignatureInput() {}
 
   /**
    * Reads and decodes a signature. A binary file is returned whatever its length.
    *
    * @param isLength accepts the lengths in bytes that a signature can have
-   * @throws VerificationException if the file is in another format
+   * @throws AdminException if the file is in another format; a {@link VerificationException} if it
+   *     is no signature at all
    */
   public static Octets read(Path file, IntPredicate isLength) throws IOException {
     byte[] raw;
@@ -50,7 +62,10 @@ public final class SignatureInput {
     String text = new String(TextFile.toUtf8(raw), StandardCharsets.ISO_8859_1);
     byte[] bytes = TEXT.matcher(text).matches() ? decoded(file, text) : unended(raw, isLength);
     if (HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, 20)).contains(CMS)) {
-      throw refused(file, "is a CMS signature: give it as a regular file, in DER or PEM");
+      throw unsupported(file, "is a CMS signature", "give it as a regular file, in DER or PEM");
+    }
+    if (!isLength.test(bytes.length) && OPENPGP_MESSAGE.matcher(text).lookingAt()) {
+      throw unsupported(file, "is an OpenPGP message", "verify it with gpg");
     }
     return Octets.of(bytes);
   }
@@ -66,11 +81,20 @@ public final class SignatureInput {
   }
 
   private static byte[] decoded(Path file, String text) {
+    if (text.contains("-----BEGIN PGP MESSAGE")) {
+      throw unsupported(file, "is an OpenPGP message", "verify it with gpg");
+    }
     if (text.contains("-----BEGIN ")) {
-      throw refused(
+      throw unsupported(
           file,
-          "is an OpenPGP, SSH or CMS block, not a plain RSA signature: give a regular file that"
-              + " begins with the block");
+          "has an armored block, and is not a plain RSA signature",
+          "give a regular file that begins with an OpenPGP, SSH or CMS signature");
+    }
+    if (CONTAINER.matcher(text).find()) {
+      throw unsupported(
+          file,
+          "has a signature inside JSON, XML or S/MIME",
+          "verify it with the tool that made it");
     }
     String digits = LABEL.matcher(text).replaceFirst("").replaceAll("[\\s:]", "");
     try {
@@ -84,5 +108,11 @@ public final class SignatureInput {
 
   private static VerificationException refused(Path file, String why) {
     return new VerificationException(VerificationException.Kind.BAD_SIGNATURE, file + " " + why);
+  }
+
+  private static AdminException unsupported(Path file, String form, String step) {
+    return new AdminException(
+        Reason.LOCAL,
+        String.valueOf(DetachedSignatures.unsupported(file + " " + form, step).getMessage()));
   }
 }

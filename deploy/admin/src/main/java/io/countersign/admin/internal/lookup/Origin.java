@@ -66,7 +66,9 @@ public record Origin(Verdict verdict, String key, List<Request> requests, List<S
       case UNKNOWN ->
           key.isEmpty()
               ? "unknown: no request was found for the signature in " + file
-              : "unknown: %s has a valid signature of key %s, but its request was not found"
+              : (requests.isEmpty()
+                      ? "unknown: %s has a valid signature of key %s, but its request was not found"
+                      : "unknown: the signature in %s is from key %s, but could NOT be checked against this content")
                   .formatted(file, key);
       case CHANGED ->
           "changed: the signature in %s is from key %s, but does NOT verify for this content"

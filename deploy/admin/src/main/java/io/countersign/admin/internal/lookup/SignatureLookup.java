@@ -2,6 +2,7 @@ package io.countersign.admin.internal.lookup;
 
 import io.countersign.admin.internal.file.VerificationException;
 import io.countersign.admin.internal.lookup.Origin.Verdict;
+import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.coordinator.internal.history.HistoryEntry;
 import io.countersign.deploy.client.ApiException;
@@ -217,9 +218,15 @@ public record SignatureLookup(SignedRequests requests, DeviceAccount.Source devi
           origin.verdict(),
           "this is about the signature alone: add --document FILE to check a file against it");
     }
-    Verdict changed = Collections.max(List.of(origin.verdict(), Verdict.CHANGED));
     return file.objection(one, key.verificationKey())
-        .map(why -> origin.with(changed, why))
+        .map(
+            why -> {
+              Verdict content =
+                  DetachedSignatures.isUnsupported(why) ? Verdict.UNKNOWN : Verdict.CHANGED;
+              return origin.with(
+                  Collections.max(List.of(origin.verdict(), content)),
+                  String.valueOf(why.getMessage()));
+            })
         .orElse(origin);
   }
 }

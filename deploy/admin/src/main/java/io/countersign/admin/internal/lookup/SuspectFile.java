@@ -7,6 +7,7 @@ import io.countersign.admin.internal.file.VerificationException;
 import io.countersign.admin.internal.sign.PlainSignature;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.WithEvidence;
@@ -49,8 +50,15 @@ public record SuspectFile(
     try {
       found = format.isPresent() ? format.get().signatures(document, path) : raw(path, document);
     } catch (FormatException e) {
-      throw new AdminException(
-          Reason.LOCAL, "%s cannot be read (%s): get a whole copy".formatted(path, e.getMessage()));
+      if (DetachedSignatures.isUnsupported(e)) {
+        throw new AdminException(Reason.LOCAL, path + ": " + e.getMessage());
+      }
+      if (!DetachedSignatures.isUnsigned(e)) {
+        throw new AdminException(
+            Reason.LOCAL,
+            "%s cannot be read (%s): get a whole copy".formatted(path, e.getMessage()));
+      }
+      found = List.of();
     }
     if (found.isEmpty()) {
       throw new AdminException(
@@ -98,13 +106,15 @@ public record SuspectFile(
   /**
    * Returns why a signature is not the key's signature of this content, if the content is known.
    */
-  Optional<String> objection(FoundSignature one, PublicKey key) throws IOException {
+  Optional<FormatException> objection(FoundSignature one, PublicKey key) throws IOException {
     try {
       return lacksDocument() || holds(one, key)
           ? Optional.empty()
-          : Optional.of("the signature is for other content");
+          : Optional.of(
+              new FormatException(
+                  FormatException.Kind.BAD_SIGNATURE, "the signature is for other content"));
     } catch (FormatException e) {
-      return Optional.of(String.valueOf(e.getMessage()));
+      return Optional.of(e);
     }
   }
 
@@ -126,7 +136,11 @@ public record SuspectFile(
     }
     if (key instanceof RSAPublicKey rsa) {
       try (InputStream in = Files.newInputStream(document.orElseThrow())) {
-        return new PlainSignature(rsa, one.value().toByteArray()).verify(in).isPresent();
+        PlainSignature plain = new PlainSignature(rsa, one.value().toByteArray());
+        if (plain.brokenHash().isPresent()) {
+          throw DetachedSignatures.unsupportedHash();
+        }
+        return plain.verify(in).isPresent();
       }
     }
     return Attribution.of(one, key).isPresent();

@@ -156,7 +156,7 @@ record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCh
       Ring ring)
       throws IOException {
     VerificationException failure =
-        new VerificationException(Kind.BAD_SIGNATURE, "it holds no signature");
+        new VerificationException(Kind.BAD_SIGNATURE, "not signed: it holds no signature");
     for (WithEvidence.SignedBytes one : format.signedBytes(verifier.signature())) {
       EvidenceReport report;
       try {

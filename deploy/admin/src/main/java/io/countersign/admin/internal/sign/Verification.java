@@ -5,17 +5,20 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.file.InputFile;
+import io.countersign.admin.internal.file.JoinedKeys;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.admin.internal.file.SignatureInput;
 import io.countersign.admin.internal.file.VerificationException;
 import io.countersign.admin.internal.file.VerificationException.Kind;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.client.internal.formats.SubjectCheck;
 import io.countersign.client.internal.openpgp.Keyring;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.client.internal.openpgp.OpenPgpKey;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.review.internal.EvidenceLimits;
@@ -41,6 +44,9 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,6 +55,7 @@ import org.jspecify.annotations.Nullable;
 /** The offline check of one signature, whose format, scheme and hash function are detected. */
 public final class Verification {
   private static final String NAMESPACE = "namespace";
+  private static final int MAX_KEYS = 64;
   private static final int MAX_KEYRING = 64 * 1024 * 1024;
 
   private final String file;
@@ -63,6 +70,7 @@ public final class Verification {
   private byte @Nullable [] keyFile;
 
   private @Nullable PublicKey givenKey;
+  private boolean usedKeyring;
 
   /** The source of the trust anchor. Only evidence needs it. */
   @FunctionalInterface
@@ -130,6 +138,68 @@ public final class Verification {
       throw new AdminException(
           Reason.LOCAL, "--require needs --evidence: a signature shows only its key");
     }
+    List<byte[]> keys = proven ? List.of() : JoinedKeys.split(keyFile());
+    Result result = keys.size() > 1 ? withAnyOf(keys) : check(proven);
+    if (result.failure().isPresent()
+        && !proven
+        && !usedKeyring
+        && hasKeyring()
+        && OpenPgpKey.count(keyFile()) > 1) {
+      throw new AdminException(
+          Reason.LOCAL,
+          publicKey
+              + " holds several OpenPGP keys, and the first does not verify this signature of another format: export only the signer's");
+    }
+    return result;
+  }
+
+  /** Tries each key. The result is the first good one, or else the failure that says most. */
+  private Result withAnyOf(List<byte[]> keys) throws IOException {
+    if (keys.size() > MAX_KEYS) {
+      throw new AdminException(
+          Reason.LOCAL, publicKey + " holds over " + MAX_KEYS + " keys: give only the signer's");
+    }
+    boolean alone = signatureFile.toString().isEmpty();
+    List<Result> failures = new ArrayList<>();
+    List<AdminException> unchecked = new ArrayList<>();
+    try (InputFile document = InputFile.of(new DocumentSource(file));
+        InputFile signature =
+            InputFile.of(
+                new DocumentSource((alone ? document.path() : signatureFile).toString()))) {
+      for (byte[] key : keys) {
+        Verification one =
+            new Verification(
+                document.path().toString(),
+                alone ? signatureFile : signature.path(),
+                namespace,
+                publicKey,
+                evidence,
+                ring,
+                demands);
+        one.keyFile = key;
+        try {
+          Result result = one.check(/* proven= */ false);
+          if (result.failure().isEmpty()) {
+            return result;
+          }
+          failures.add(result);
+        } catch (AdminException e) {
+          unchecked.add(e);
+        }
+      }
+    }
+    if (!unchecked.isEmpty()) {
+      throw unchecked.get(0);
+    }
+    return Collections.min(
+        failures,
+        Comparator.comparing(
+            one ->
+                one.failure().orElseThrow() instanceof VerificationException e
+                    && e.kind() == Kind.WRONG_KEY));
+  }
+
+  private Result check(boolean proven) throws IOException {
     boolean alone = signatureFile.toString().isEmpty();
     Optional<PlainSignature> bare =
         proven || namespace.isPresent() ? Optional.empty() : bareSignature();
@@ -156,7 +226,8 @@ public final class Verification {
     }
     if (alone) {
       throw new AdminException(
-          Reason.LOCAL, file + " holds no signature of its own: give FILE, then SIGNATURE");
+          Reason.LOCAL,
+          file + " holds no signature of its own in a known format: give FILE, then SIGNATURE");
     }
     if (bare.isPresent()) {
       return bad(bare.get());
@@ -205,6 +276,7 @@ public final class Verification {
       throw new AdminException(
           Reason.LOCAL, publicKey + " has over 64 MiB: export only the signer's key");
     }
+    usedKeyring = true;
     Keyring.Verdict verdict =
         new Keyring(OpenPgpCertificate.readAll(keyFile()))
             .verify(verifier.format(), document, verifier.signature(), Instant.now());
@@ -375,16 +447,19 @@ public final class Verification {
     return new Result("good " + algorithm + " signature", Optional.empty());
   }
 
-  private Result bad(PlainSignature signature) {
+  private static Result bad(PlainSignature signature) {
     return failed(
-        new VerificationException(Kind.BAD_SIGNATURE, "bad signature: " + whyBad(signature)));
-  }
-
-  private static String whyBad(PlainSignature signature) {
-    return signature
-        .brokenHash()
-        .map(hash -> "this key made it with " + hash + ", which is not accepted: ask for SHA-256")
-        .orElse("the document or the signature was changed, or another key made it");
+        failure(
+            signature
+                .brokenHash()
+                .map(
+                    hash ->
+                        DetachedSignatures.unsupported(
+                            "this key made it with " + hash + ", which is not accepted",
+                            "ask for SHA-256"))
+                .orElse(
+                    DetachedSignatures.bad(
+                        "the document or the signature was changed, or another key made it"))));
   }
 
   private static AdminException failure(FormatException e) {

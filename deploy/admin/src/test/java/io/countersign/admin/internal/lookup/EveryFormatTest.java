@@ -25,6 +25,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -211,6 +212,9 @@ class EveryFormatTest {
         reply,
         asked.get(0),
         LocalSigner.MAIN.sign(asked.get(0)));
+    Files.write(reply, Files.readAllBytes(reply), StandardOpenOption.APPEND);
+    assertThatThrownBy(() -> SuspectFile.read(reply, Optional.empty()))
+        .hasMessageContaining("several time stamps");
   }
 
   @Test

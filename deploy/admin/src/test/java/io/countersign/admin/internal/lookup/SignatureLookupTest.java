@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -146,6 +147,27 @@ class SignatureLookupTest {
     Octets unused = sign(PSS);
     Octets other = TestEvidence.signature(RING, RING.request(DOCUMENT, PSS, "parallel", AT));
     assertThat(ask(other, DOCUMENT).verdict()).isEqualTo(Verdict.UNKNOWN);
+  }
+
+  @Test
+  void aFormThatCannotBeCheckedIsNeitherChangedNorUnsigned() throws Exception {
+    String es256 =
+        "eyJhbGciOiJFUzI1NiJ9.YQo."
+            + Base64.getUrlEncoder().withoutPadding().encodeToString(sign(PKCS1).toByteArray());
+    Origin origin = ask(Octets.of(es256.getBytes(StandardCharsets.UTF_8)));
+    assertThat(origin.verdict()).isEqualTo(Verdict.UNKNOWN);
+    assertThat(origin.notes()).anyMatch(note -> note.contains("ES256"));
+    Map.of(
+            "-----BEGIN PGP MESSAGE-----\n",
+            "unsupported form",
+            "eyJhbGciOiJub25lIn0.YQo.",
+            "holds no signature",
+            "-----BEGIN PGP SIGNED MESSAGE-----\n\na\n-----BEGIN PGP SIGNATURE-----\n\nAAAA\n-----END PGP SIGNATURE-----\n",
+            "damaged")
+        .forEach(
+            (text, answer) ->
+                assertThatThrownBy(() -> ask(Octets.of(text.getBytes(StandardCharsets.UTF_8))))
+                    .hasMessageContaining(answer));
   }
 
   @Test

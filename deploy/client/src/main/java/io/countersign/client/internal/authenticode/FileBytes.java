@@ -1,6 +1,7 @@
 package io.countersign.client.internal.authenticode;
 
 import io.countersign.client.FormatException;
+import io.countersign.client.internal.format.DetachedSignatures;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -80,6 +81,10 @@ final class FileBytes implements Closeable {
 
   FormatException foreign() {
     return refused("is no EXE, DLL, MSI or UEFI binary", "name one, or choose another format");
+  }
+
+  FormatException unsupported(String form, String step) {
+    return DetachedSignatures.unsupported(path + " " + form, step);
   }
 
   FormatException refused(String cause, String step) {

@@ -26,8 +26,8 @@ final class MsiPackage implements Binary {
       throw file.foreign();
     }
     if (container.root().children().containsKey(EXTENDED_SIGNATURE)) {
-      throw file.refused(
-          "has an extended signature (MsiDigitalSignatureEx), which is not supported",
+      throw file.unsupported(
+          "has an extended signature (MsiDigitalSignatureEx)",
           "verify or remove that with osslsigncode");
     }
     HiddenZip.refuse(file, container, covered());

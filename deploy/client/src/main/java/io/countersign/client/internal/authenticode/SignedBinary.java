@@ -2,7 +2,6 @@ package io.countersign.client.internal.authenticode;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.format.DetachedSignatures;
-import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.internal.text.Printable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -75,7 +74,7 @@ final class SignedBinary {
     try (FileBytes file = new FileBytes(signed)) {
       return StoredSignature.allOf(Binary.of(file), file);
     } catch (FormatException e) {
-      throw DetachedSignatures.bad(Causes.of(e));
+      throw DetachedSignatures.asVerdict(e);
     }
   }
 
@@ -86,7 +85,7 @@ final class SignedBinary {
   static String verify(Path signed, Optional<Path> original, PublicKey key) throws IOException {
     List<StoredSignature> all = signatures(signed);
     if (all.isEmpty()) {
-      throw DetachedSignatures.bad(signed + " is not signed");
+      throw DetachedSignatures.unsigned(signed + " has no Authenticode signature");
     }
     List<StoredSignature> own = all.stream().filter(one -> one.isBy(key)).toList();
     for (StoredSignature one : own) {
@@ -102,7 +101,7 @@ final class SignedBinary {
           FormatException.Kind.WRONG_KEY, "the Authenticode signature was made with another key");
     }
     throw !own.isEmpty() && own.stream().allMatch(one -> one.hash().isEmpty())
-        ? DetachedSignatures.bad("its hash function is not accepted: ask for SHA-256")
+        ? DetachedSignatures.unsupportedHash()
         : DetachedSignatures.changed();
   }
 

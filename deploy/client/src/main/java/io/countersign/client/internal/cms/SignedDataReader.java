@@ -1,6 +1,7 @@
 package io.countersign.client.internal.cms;
 
 import io.countersign.client.FormatException;
+import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatText;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.protocol.evidence.internal.key.KeyType;
@@ -12,13 +13,16 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
-import org.bouncycastle.asn1.ASN1Primitive;
+import org.bouncycastle.asn1.ASN1InputStream;
 import org.bouncycastle.asn1.cms.ContentInfo;
 import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
@@ -27,10 +31,11 @@ import org.bouncycastle.cert.X509CertificateHolder;
 import org.bouncycastle.cms.CMSException;
 import org.bouncycastle.cms.CMSProcessableFile;
 import org.bouncycastle.cms.CMSSignedData;
+import org.bouncycastle.cms.SignerId;
 import org.bouncycastle.cms.SignerInformation;
 import org.bouncycastle.operator.OperatorCreationException;
 
-/** Parses and verifies a SignedData from any signer, in DER or PEM. */
+/** Parses and verifies SignedData from any signer: one or several joined, in DER or PEM. */
 public final class SignedDataReader {
   private static final int MAX_BYTES = 1024 * 1024;
   private static final Pattern PEM = Pattern.compile("-----BEGIN (?:CMS|PKCS7)-----([^-]*)");
@@ -57,7 +62,8 @@ public final class SignedDataReader {
 
   static byte[] read(Path file) throws IOException {
     if (Files.size(file) > MAX_BYTES) {
-      throw bad("a detached CMS signature has at most 1 MiB: use 'openssl cms -verify'");
+      throw DetachedSignatures.unsupported(
+          "a detached CMS signature has at most 1 MiB", "use 'openssl cms -verify'");
     }
     return Files.readAllBytes(file);
   }
@@ -68,9 +74,10 @@ public final class SignedDataReader {
    * @param content what a signer without signed attributes has signed
    */
   public static List<WithEvidence.SignedBytes> signedBytes(byte[] encoded, Octets content) {
+    List<SignerInformation> signers = signers(encoded);
     try {
       List<WithEvidence.SignedBytes> all = new ArrayList<>();
-      for (SignerInformation signer : new CMSSignedData(parse(encoded)).getSignerInfos()) {
+      for (SignerInformation signer : signers) {
         byte[] attributes = signer.getEncodedSignedAttributes();
         all.add(
             new WithEvidence.SignedBytes(
@@ -78,7 +85,7 @@ public final class SignedDataReader {
                 Octets.of(signer.getSignature())));
       }
       return all;
-    } catch (IOException | CMSException | RuntimeException | StackOverflowError e) {
+    } catch (IOException | RuntimeException | StackOverflowError e) {
       throw damaged();
     }
   }
@@ -87,55 +94,76 @@ public final class SignedDataReader {
    * Returns the PKCS#1 v1.5 signatures that are over the document itself, with their algorithms.
    */
   static Map<Octets, SignatureAlgorithm> withoutAttributes(byte[] encoded) {
-    try {
-      Map<Octets, SignatureAlgorithm> all = new LinkedHashMap<>();
-      for (SignerInformation signer : new CMSSignedData(parse(encoded)).getSignerInfos()) {
-        String hash = HASHES.get(signer.getDigestAlgOID());
-        if (hash != null && signer.getSignedAttributes() == null) {
-          all.put(
-              Octets.of(signer.getSignature()),
-              SignatureAlgorithm.valueOf("RSASSA_PKCS1_V1_5_" + hash));
-        }
+    Map<Octets, SignatureAlgorithm> all = new LinkedHashMap<>();
+    for (SignerInformation signer : signers(encoded)) {
+      String hash = HASHES.get(signer.getDigestAlgOID());
+      if (hash != null && signer.toASN1Structure().getAuthenticatedAttributes() == null) {
+        all.put(
+            Octets.of(signer.getSignature()),
+            SignatureAlgorithm.valueOf("RSASSA_PKCS1_V1_5_" + hash));
       }
-      return all;
-    } catch (IOException | CMSException | RuntimeException | StackOverflowError e) {
+    }
+    return all;
+  }
+
+  private static List<SignerInformation> signers(byte[] encoded) {
+    List<ContentInfo> messages = parse(encoded);
+    List<SignerInformation> all = new ArrayList<>();
+    try {
+      for (ContentInfo message : messages) {
+        all.addAll(new CMSSignedData(message).getSignerInfos().getSigners());
+      }
+    } catch (CMSException | RuntimeException | StackOverflowError e) {
       throw damaged();
     }
+    DetachedSignatures.requireWithinLimit(all.size());
+    return all;
   }
 
   /** Returns the name of the algorithm with which the key signed the document. */
   static String verify(byte[] encoded, Path document, PublicKey key) {
-    boolean othersOnly = true;
-    boolean weak = false;
+    if (signers(encoded).isEmpty()) {
+      throw DetachedSignatures.unsigned("the CMS message has no signer");
+    }
+    Map<SignerId, String> good = new LinkedHashMap<>();
+    Set<SignerId> invalid = new HashSet<>();
+    boolean otherHash = false;
     try {
-      CMSSignedData data =
-          new CMSSignedData(new CMSProcessableFile(document.toFile()), parse(encoded));
-      for (SignerInformation signer : data.getSignerInfos()) {
-        String hash = HASHES.get(signer.getDigestAlgOID());
-        boolean pss =
-            signer.getEncryptionAlgOID().equals(PKCSObjectIdentifiers.id_RSASSA_PSS.getId());
-        if (hash != null && holds(signer, key)) {
-          return switch (KeyType.of(key)) {
-            case RSA -> (pss ? "RSASSA-PSS-" : "RSASSA-PKCS1-v1_5-") + hash;
-            case ED25519 -> "Ed25519";
-          };
+      for (ContentInfo message : parse(encoded)) {
+        CMSSignedData data = new CMSSignedData(new CMSProcessableFile(document.toFile()), message);
+        for (SignerInformation signer : data.getSignerInfos()) {
+          String hash = HASHES.get(signer.getDigestAlgOID());
+          if (hash != null && holds(signer, key)) {
+            good.putIfAbsent(signer.getSID(), algorithm(signer, hash, key));
+          } else if (hash == null) {
+            otherHash |= !namesAnotherKey(data, signer, key);
+          } else if (!namesAnotherKey(data, signer, key)) {
+            invalid.add(signer.getSID());
+          }
         }
-        weak |= hash == null;
-        othersOnly &= namesAnotherKey(data, signer, key);
       }
-      othersOnly &= data.getSignerInfos().size() > 0;
-    } catch (IOException | CMSException | RuntimeException | StackOverflowError e) {
+    } catch (CMSException | RuntimeException | StackOverflowError e) {
       // Bouncy Castle reports a wrong structure with many unchecked types, and recurses.
       throw damaged();
     }
-    if (othersOnly) {
-      throw new FormatException(
-          FormatException.Kind.WRONG_KEY, "the CMS signature was made with another key");
+    if (!good.isEmpty() && Collections.disjoint(good.keySet(), invalid)) {
+      return good.values().iterator().next();
     }
-    throw bad(
-        weak
-            ? "its hash function is not accepted: ask for SHA-256"
-            : "the document or the CMS signature was changed, or another key made it");
+    if (!invalid.isEmpty()) {
+      throw bad("the document or the CMS signature was changed, or another key made it");
+    }
+    throw otherHash
+        ? DetachedSignatures.unsupportedHash()
+        : new FormatException(
+            FormatException.Kind.WRONG_KEY, "the CMS signature was made with another key");
+  }
+
+  private static String algorithm(SignerInformation signer, String hash, PublicKey key) {
+    boolean pss = signer.getEncryptionAlgOID().equals(PKCSObjectIdentifiers.id_RSASSA_PSS.getId());
+    return switch (KeyType.of(key)) {
+      case RSA -> (pss ? "RSASSA-PSS-" : "RSASSA-PKCS1-v1_5-") + hash;
+      case ED25519 -> "Ed25519";
+    };
   }
 
   public static boolean holds(SignerInformation signer, PublicKey key) {
@@ -157,11 +185,25 @@ public final class SignedDataReader {
         .anyMatch(named -> !named.getPublicKeyData().equals(own.getPublicKeyData()));
   }
 
-  private static ContentInfo parse(byte[] encoded) throws IOException {
-    Matcher pem = PEM.matcher(FormatText.of(encoded));
-    byte[] der =
-        !isDer(encoded) && pem.find() ? Base64.getMimeDecoder().decode(pem.group(1)) : encoded;
-    return ContentInfo.getInstance(ASN1Primitive.fromByteArray(der));
+  private static List<ContentInfo> parse(byte[] encoded) {
+    String text = isDer(encoded) ? "" : FormatText.of(encoded);
+    List<String> blocks = PEM.matcher(text).results().map(one -> one.group(1)).toList();
+    DetachedSignatures.requireAllRead(text, blocks.size());
+    List<ContentInfo> all = new ArrayList<>();
+    try {
+      for (byte[] der :
+          blocks.isEmpty()
+              ? List.of(encoded)
+              : blocks.stream().map(Base64.getMimeDecoder()::decode).toList()) {
+        ASN1InputStream in = new ASN1InputStream(der);
+        do {
+          all.add(ContentInfo.getInstance(Objects.requireNonNull(in.readObject())));
+        } while (in.available() > 0);
+      }
+    } catch (IOException | RuntimeException | StackOverflowError e) {
+      throw damaged();
+    }
+    return all;
   }
 
   private static FormatException damaged() {

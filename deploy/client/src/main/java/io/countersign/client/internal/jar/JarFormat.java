@@ -4,7 +4,6 @@ import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.StagedFile;
-import io.countersign.client.internal.cms.SignedDataReader;
 import io.countersign.client.internal.cms.SignedDataWriter;
 import io.countersign.client.internal.cms.TrialSigner;
 import io.countersign.client.internal.format.Derived;
@@ -26,7 +25,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -251,19 +249,9 @@ public final class JarFormat implements SignatureFormat, WithEvidence {
 
   @Override
   public List<SignedBytes> signedBytes(Path signature) throws IOException {
-    List<SignedBytes> all = new ArrayList<>();
     try (Archive archive = Archive.open(signature, false)) {
-      for (JarEntry block : archive.entries()) {
-        if (Archive.isSignaturePart(block) && block.getName().endsWith(".RSA")) {
-          Optional<JarEntry> file = archive.find(block.getName().replaceFirst("RSA$", "SF"));
-          if (file.isPresent()) {
-            Octets content = Octets.of(archive.bytes(file.get()));
-            all.addAll(SignedDataReader.signedBytes(archive.bytes(block), content));
-          }
-        }
-      }
+      return JarVerifier.signedBytes(archive);
     }
-    return all;
   }
 
   @Override

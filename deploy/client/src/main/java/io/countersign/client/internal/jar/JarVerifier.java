@@ -1,21 +1,30 @@
 package io.countersign.client.internal.jar;
 
 import io.countersign.client.FormatException;
+import io.countersign.client.internal.cms.SignedDataReader;
+import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.internal.text.Printable;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.CodeSigner;
 import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Checks, with the JDK's verifier, that one key signed all of a JAR. */
 final class JarVerifier {
   private static final String HASH = "SHA-256";
+  private static final Pattern BLOCK_ENDING = Pattern.compile("(?i)\\.(RSA|DSA|EC)$");
 
   private JarVerifier() {}
 
@@ -40,14 +49,16 @@ final class JarVerifier {
     } catch (SecurityException e) {
       throw bad("the JAR was changed after it was signed (" + Printable.cause(e) + ")");
     } catch (FormatException e) {
-      throw e.kind() == FormatException.Kind.INPUT ? bad(String.valueOf(e.getMessage())) : e;
+      throw e.kind() == FormatException.Kind.INPUT && !DetachedSignatures.isUnsupported(e)
+          ? bad(String.valueOf(e.getMessage()))
+          : e;
     }
   }
 
-  private static void requireSigner(Archive archive, PublicKey key) {
+  private static void requireSigner(Archive archive, PublicKey key) throws IOException {
     Optional<JarEntry> manifest = archive.find(JarFile.MANIFEST_NAME);
     if (manifest.isEmpty() || manifest.get().getCodeSigners() == null) {
-      throw bad("the JAR has no signature that Java accepts");
+      throw withoutSigner(archive);
     }
     if (!isSignedBy(manifest.get(), key)) {
       throw new FormatException(
@@ -58,6 +69,40 @@ final class JarVerifier {
         throw bad("the signature does not cover " + Name.printable(entry.getName()));
       }
     }
+  }
+
+  /** Returns the reason why Java treats an archive as unsigned. */
+  private static FormatException withoutSigner(Archive archive) throws IOException {
+    if (signedBytes(archive).isEmpty()) {
+      return DetachedSignatures.unsigned("the JAR has no signature");
+    }
+    return archive.find(JarFile.MANIFEST_NAME).isEmpty()
+        ? bad("the signed JAR has lost its manifest")
+        : DetachedSignatures.unsupported(
+            "the JAR has no signature that Java accepts, as with a disabled algorithm",
+            "see 'jarsigner -verify -verbose'");
+  }
+
+  /** Returns the signatures in all signature blocks, unverified. */
+  static List<WithEvidence.SignedBytes> signedBytes(Archive archive) throws IOException {
+    List<WithEvidence.SignedBytes> all = new ArrayList<>();
+    for (JarEntry block : archive.entries()) {
+      Matcher ending = BLOCK_ENDING.matcher(block.getName());
+      Optional<JarEntry> file =
+          Archive.isSignaturePart(block) && ending.find()
+              ? archive.find(ending.replaceFirst(".SF"))
+              : Optional.empty();
+      if (file.isPresent()) {
+        all.addAll(
+            SignedDataReader.signedBytes(
+                archive.bytes(block), Octets.of(archive.bytes(file.get()))));
+      }
+    }
+    if (all.isEmpty() && archive.find("AndroidManifest.xml").isPresent()) {
+      throw DetachedSignatures.unsupported(
+          "an APK without a JAR signature", "verify it with apksigner");
+    }
+    return all;
   }
 
   private static boolean isSignedBy(JarEntry entry, PublicKey key) {

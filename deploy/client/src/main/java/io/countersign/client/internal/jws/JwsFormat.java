@@ -2,10 +2,12 @@ package io.countersign.client.internal.jws;
 
 import com.nimbusds.jose.Header;
 import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JOSEObject;
 import com.nimbusds.jose.JOSEObjectType;
 import com.nimbusds.jose.JWSAlgorithm;
 import com.nimbusds.jose.JWSHeader;
 import com.nimbusds.jose.JWSObject;
+import com.nimbusds.jose.PlainObject;
 import com.nimbusds.jose.crypto.RSASSAVerifier;
 import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.JWK;
@@ -18,6 +20,7 @@ import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.Derived;
+import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FormatText;
 import io.countersign.client.internal.format.FoundSignature;
@@ -252,7 +255,7 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
     JWSObject jws = read(signature);
     JWSAlgorithm algorithm = jws.getHeader().getAlgorithm();
     if (!JWSAlgorithm.Family.RSA.contains(algorithm) && !isEd25519(algorithm)) {
-      throw bad(
+      throw unsupported(
           "the JWS has the algorithm "
               + Name.printable(algorithm.getName())
               + ", not RSA or EdDSA");
@@ -262,6 +265,12 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
       if (THUMBPRINT.matcher(kid).matches() && !kid.equals(thumbprint(key))) {
         throw new FormatException(
             FormatException.Kind.WRONG_KEY, "the JWS was made with another key, " + kid);
+      }
+      if (jws.getHeader().getCriticalParams() != null) {
+        throw unsupported("the JWS has critical header parameters");
+      }
+      if (jws.getPayload().toBytes().length == 0) {
+        throw unsupported("the JWS has a detached payload");
       }
       throw bad("the JWS was changed, or another key made it");
     }
@@ -293,17 +302,35 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
 
   private static JWSObject read(Path file) throws IOException {
     if (Files.size(file) > MAX_FILE) {
-      throw bad("the JWS has more than 4 MiB");
+      throw unsupported("the JWS has more than 4 MiB");
     }
-    String text = FormatText.of(Files.readAllBytes(file)).replaceAll("\\s", "");
+    String saved = FormatText.of(Files.readAllBytes(file));
+    if (saved
+            .lines()
+            .filter(
+                line ->
+                    START.matcher(line.strip()).lookingAt()
+                        && line.indexOf('.') != line.lastIndexOf('.'))
+            .count()
+        > 1) {
+      throw DetachedSignatures.several("tokens");
+    }
+    String text = saved.replaceAll("\\s", "");
+    JOSEObject parsed;
     try {
       if (!text.matches("[\\w.-]++")) {
         throw new ParseException("not base64url", 0);
       }
-      return JWSObject.parse(text);
+      parsed = JOSEObject.parse(text);
     } catch (ParseException | RuntimeException | StackOverflowError e) {
-      throw bad("the JWS is damaged, cut or not signed");
+      throw bad("the JWS is damaged or cut");
     }
+    if (parsed instanceof JWSObject jws) {
+      return jws;
+    }
+    throw parsed instanceof PlainObject
+        ? DetachedSignatures.unsigned("the JWS has the algorithm none")
+        : unsupported("the token is encrypted");
   }
 
   @Override
@@ -401,5 +428,9 @@ public final class JwsFormat implements SignatureFormat, WithEvidence {
 
   private static FormatException bad(String why) {
     return new FormatException(FormatException.Kind.BAD_SIGNATURE, why);
+  }
+
+  private static FormatException unsupported(String form) {
+    return DetachedSignatures.unsupported(form, "verify it with a JOSE library");
   }
 }

@@ -306,6 +306,12 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
             .lines()
             .filter(line -> !line.isBlank())
             .toList();
+    if (lines.stream().filter(line -> line.startsWith(TRUSTED)).count() > 1) {
+      throw DetachedSignatures.several("minisign signatures");
+    }
+    if (lines.size() == 2 && lines.get(1).strip().matches("RW[A-Za-z0-9+/]{97}=")) {
+      throw DetachedSignatures.unsupported("it has no trusted comment", "verify it with signify");
+    }
     if (lines.size() != 4 || !lines.get(2).startsWith(TRUSTED)) {
       throw damaged();
     }
@@ -315,7 +321,8 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
   private static byte[] value(List<String> lines) {
     byte[] first = decoded(lines.get(1), PREFIX_BYTES + VALUE_BYTES);
     if (!Arrays.areEqual(Arrays.copyOf(first, PREHASHED.length), PREHASHED)) {
-      throw DetachedSignatures.bad("it is in minisign's legacy format: verify it with minisign");
+      throw DetachedSignatures.unsupported(
+          "it is in minisign's legacy format", "verify it with minisign");
     }
     return Arrays.copyOfRange(first, PREFIX_BYTES, first.length);
   }

@@ -75,7 +75,7 @@ public final class ClearSignedFormat extends DocumentSignature {
   @Override
   List<PGPSignature> read(Optional<Path> document, Path signature, OutputStream data)
       throws IOException {
-    return Signatures.parse(split(signature, data).block().toByteArray());
+    return Signatures.require(split(signature, data).block().toByteArray());
   }
 
   @Override
@@ -179,12 +179,16 @@ public final class ClearSignedFormat extends DocumentSignature {
         }
         block.append(line).append('\n');
       }
-      if (!nextNotBlank(text).isEmpty()) {
+      String rest = nextNotBlank(text);
+      if (rest.equals(Armor.SIGNED_MESSAGE)) {
+        throw DetachedSignatures.several("signed messages");
+      }
+      if (!rest.isEmpty()) {
         throw bad("there is unsigned text after the signature");
       }
       return new Frame(hashes, Octets.of(ClearText.bytes(block + Armor.SIGNATURE_END)));
     } catch (FormatException e) {
-      throw e.kind() == FormatException.Kind.INPUT ? bad(String.valueOf(e.getMessage())) : e;
+      throw DetachedSignatures.asVerdict(e);
     }
   }
 

@@ -25,11 +25,12 @@ import org.bouncycastle.openpgp.operator.bc.BcKeyFingerprintCalculator;
  * place after a packet that it cannot read, and keyrings hold such packets by other people.
  */
 record KeyPacket(int tag, Octets body) {
-  /** Returns the packets of a binary file, or of all armored blocks in a text. */
+  /** Returns the packets of a binary file or a keybox, or of all armored blocks in a text. */
   static List<KeyPacket> split(byte[] file) {
     List<KeyPacket> all = new ArrayList<>();
     try {
-      for (byte[] block : Armor.blocks(file, Armor.PUBLIC_KEY)) {
+      for (byte[] block :
+          Keybox.recognises(file) ? Keybox.keys(file) : Armor.blocks(file, Armor.PUBLIC_KEY)) {
         for (ByteBuffer in = ByteBuffer.wrap(block); in.hasRemaining(); ) {
           all.add(next(in));
         }

@@ -98,6 +98,7 @@ public record Keyring(List<OpenPgpCertificate> certificates) {
 
     @Override
     public String verify(List<PGPSignature> signatures, Signatures.Data data) throws IOException {
+      List<FormatException> unchecked = new ArrayList<>();
       for (PGPSignature one : signatures) {
         // Of two certificates with one subkey, one that has lapsed decides.
         Optional<Issuer> issuer =
@@ -106,10 +107,21 @@ public record Keyring(List<OpenPgpCertificate> certificates) {
                     known -> known.countsAsIssuer() && Signatures.names(one, known.key().packet()))
                 .min(Comparator.comparing(known -> known.lapse(now).isEmpty()));
         if (issuer.isPresent()) {
-          judge(one, issuer.get(), data);
+          try {
+            judge(one, issuer.get(), data);
+          } catch (FormatException e) {
+            if (!DetachedSignatures.isUnsupported(e)) {
+              throw e;
+            }
+            unchecked.add(e);
+            unknown.add(issuer.get().name() + " (" + e.getMessage() + ")");
+          }
         } else {
           unknown.add(whyUnknown(one));
         }
+      }
+      if (valid.isEmpty() && lapsed.isEmpty() && !unchecked.isEmpty()) {
+        throw unchecked.get(0);
       }
       if (unknown.size() == signatures.size()) {
         throw new FormatException(

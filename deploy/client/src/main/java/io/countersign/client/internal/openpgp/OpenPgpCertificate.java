@@ -152,7 +152,9 @@ public final class OpenPgpCertificate {
     List<CertificateParts> all = CertificateParts.of(packets);
     if (all.isEmpty()) {
       throw new FormatException(
-          "the file holds no OpenPGP public key of version 4: give what 'gpg --export' writes");
+          packets.stream().anyMatch(one -> one.tag() == PacketTags.PUBLIC_KEY)
+              ? "the file holds no OpenPGP public key of version 4 with a known algorithm: use gpg or sq for other keys"
+              : "the file holds no OpenPGP public key of version 4: give what 'gpg --export' writes");
     }
     return all.stream().map(OpenPgpCertificate::new).toList();
   }

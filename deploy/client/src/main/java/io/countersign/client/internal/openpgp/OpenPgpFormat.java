@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.bouncycastle.bcpg.PacketTags;
 import org.bouncycastle.openpgp.PGPSignature;
 
 /** A detached OpenPGP signature, armored or binary, as {@code gpg --detach-sign} makes. */
@@ -60,7 +59,7 @@ public final class OpenPgpFormat extends DocumentSignature implements FromDigest
   List<PGPSignature> read(Optional<Path> document, Path signature, OutputStream data)
       throws IOException {
     Files.copy(DetachedSignatures.require(document), data);
-    return Signatures.parse(DetachedSignatures.read(signature));
+    return Signatures.require(DetachedSignatures.read(signature));
   }
 
   @Override
@@ -85,9 +84,8 @@ public final class OpenPgpFormat extends DocumentSignature implements FromDigest
   @Override
   public boolean recognises(byte[] head) {
     String text = DetachedSignatures.text(head);
-    // A raw RSA signature may begin with a packet's first byte, so all of a binary file must parse.
     return (Armor.hasLine(text, Armor.SIGNATURE) && !Armor.hasLine(text, Armor.SIGNED_MESSAGE))
-        || (Armor.firstTag(head) == PacketTags.SIGNATURE && !Signatures.parse(head).isEmpty());
+        || Signatures.isBinary(head);
   }
 
   @Override

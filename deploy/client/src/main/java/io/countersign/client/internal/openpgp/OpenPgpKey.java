@@ -1,5 +1,6 @@
 package io.countersign.client.internal.openpgp;
 
+import io.countersign.client.FormatException;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.DetachedSignatures;
@@ -52,7 +53,20 @@ public record OpenPgpKey(PublicKey key, Instant created) {
   /** Returns true if a file looks like an exported key, armored or binary. */
   public static boolean isKeyFile(byte[] file) {
     return Armor.firstTag(file) == PacketTags.PUBLIC_KEY
+        || Keybox.recognises(file)
         || DetachedSignatures.text(file).stripLeading().startsWith(Armor.PUBLIC_KEY);
+  }
+
+  /** Returns the number of different primary keys in a file, or 0 if it is damaged. */
+  public static long count(byte[] file) {
+    try {
+      return KeyPacket.split(file).stream()
+          .filter(one -> one.tag() == PacketTags.PUBLIC_KEY)
+          .distinct()
+          .count();
+    } catch (FormatException damaged) {
+      return 0;
+    }
   }
 
   /** Returns the primary key of the first key in a file. Its certifications are not checked. */

@@ -70,7 +70,19 @@ public final class RpmFormat extends DocumentSignature {
       throws IOException {
     RpmPackage signed = RpmPackage.readHeaders(signature);
     data.write(signed.header());
-    return Signatures.parse(signed.signatures());
+    return headerSignatures(signed);
+  }
+
+  private static List<PGPSignature> headerSignatures(RpmPackage signed) {
+    if (!signed.isSigned()) {
+      throw DetachedSignatures.unsigned("the package has no OpenPGP signature");
+    }
+    byte[] packets = signed.signatures();
+    if (packets.length == 0) {
+      throw DetachedSignatures.unsupported(
+          "the package has only a signature over header and payload", "verify it with 'rpm -K'");
+    }
+    return Signatures.require(packets);
   }
 
   @Override
@@ -141,26 +153,22 @@ public final class RpmFormat extends DocumentSignature {
   String verify(Optional<Path> document, Path signature, Signatures.Verifier verifier)
       throws IOException {
     RpmPackage signed;
-    byte[] packets;
+    List<PGPSignature> all;
     try {
-      signed = RpmPackage.read(signature);
-      packets = signed.signatures();
+      signed = RpmPackage.readHeaders(signature);
+      all = headerSignatures(signed);
+      signed.checkPayload();
       if (document.isPresent()
           && !Files.isSameFile(document.get(), signature)
           && !Arrays.equals(RpmPackage.read(document.get()).header(), signed.header())) {
         throw new FormatException("it is another package than " + document.get());
       }
     } catch (FormatException e) {
-      throw DetachedSignatures.bad(String.valueOf(e.getMessage()));
-    }
-    if (packets.length == 0) {
-      throw DetachedSignatures.bad("the package's header is not signed");
+      throw DetachedSignatures.asVerdict(e);
     }
     // A text signature would hold for other headers too.
     List<PGPSignature> found =
-        Signatures.require(packets).stream()
-            .filter(one -> one.getSignatureType() == PGPSignature.BINARY_DOCUMENT)
-            .toList();
+        all.stream().filter(one -> one.getSignatureType() == PGPSignature.BINARY_DOCUMENT).toList();
     if (found.isEmpty()) {
       throw DetachedSignatures.bad("it is not a signature of binary data");
     }

@@ -1,11 +1,13 @@
 package io.countersign.client.internal.openpgp;
 
 import static io.countersign.client.internal.format.DetachedSignatures.bad;
+import static io.countersign.client.internal.format.DetachedSignatures.unsupported;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.PublicKey;
@@ -13,13 +15,18 @@ import java.security.interfaces.RSAPublicKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.bouncycastle.bcpg.BCPGInputStream;
+import org.bouncycastle.bcpg.PacketTags;
 import org.bouncycastle.bcpg.PublicKeyAlgorithmTags;
 import org.bouncycastle.bcpg.SignaturePacket;
 import org.bouncycastle.bcpg.SignatureSubpacketTags;
+import org.bouncycastle.bcpg.UnsupportedPacketVersionException;
 import org.bouncycastle.bcpg.sig.IssuerFingerprint;
 import org.bouncycastle.openpgp.PGPException;
 import org.bouncycastle.openpgp.PGPPublicKey;
@@ -30,7 +37,7 @@ import org.bouncycastle.openpgp.operator.jcajce.JcaPGPContentVerifierBuilderProv
 
 /** Reads and verifies signatures of documents, from any signer with an RSA or Ed25519 key. */
 final class Signatures {
-  private static final int MOST = 64;
+  private static final String USE_GPG = "verify it with gpg, sq or rpm";
 
   /** The subpackets that may be marked critical, because they are understood here. */
   private static final Set<Integer> UNDERSTOOD =
@@ -54,25 +61,61 @@ final class Signatures {
 
   /** Returns the signatures in a file, or none if it holds anything else or is damaged. */
   static List<PGPSignature> parse(byte[] file) {
-    try (BCPGInputStream packets = new BCPGInputStream(Armor.packets(file, Armor.SIGNATURE))) {
-      List<PGPSignature> found = new ArrayList<>();
-      while (packets.nextPacketTag() >= 0 && found.size() <= MOST) {
-        found.add(new PGPSignature(packets));
-      }
-      return found.size() <= MOST ? found : List.of();
-    } catch (IOException | PGPException | RuntimeException damaged) {
-      // The library throws many unchecked exception types for malformed packets.
+    try {
+      return require(file);
+    } catch (FormatException unreadable) {
       return List.of();
     }
   }
 
-  /** As {@link #parse}, but a file without signatures is a failure. */
+  /** Returns the signatures in a binary file, or in all armored blocks of a text: at least one. */
   static List<PGPSignature> require(byte[] file) {
-    List<PGPSignature> all = parse(file);
+    List<PGPSignature> all = new ArrayList<>();
+    try {
+      List<byte[]> blocks = Armor.blocks(file, Armor.SIGNATURE);
+      for (byte[] block : blocks) {
+        BCPGInputStream packets = new BCPGInputStream(new ByteArrayInputStream(block));
+        do {
+          all.add(new PGPSignature(packets));
+          DetachedSignatures.requireWithinLimit(all.size());
+        } while (packets.nextPacketTag() >= 0);
+      }
+      DetachedSignatures.requireAllRead(DetachedSignatures.text(file), blocks.size());
+    } catch (FormatException e) {
+      throw e;
+    } catch (IOException | PGPException | RuntimeException e) {
+      // The library throws many unchecked exception types for malformed packets.
+      throw e instanceof UnsupportedPacketVersionException
+              || String.valueOf(e.getMessage()).startsWith("unknown signature key algorithm")
+          ? unsupported("an OpenPGP signature of an unknown version or algorithm", USE_GPG)
+          : damaged();
+    }
     if (all.isEmpty()) {
-      throw bad("the OpenPGP signature is damaged or cut");
+      throw damaged();
     }
     return all;
+  }
+
+  private static FormatException damaged() {
+    return bad("the OpenPGP signature is damaged or cut");
+  }
+
+  /**
+   * Returns true for binary signatures. A raw RSA signature may begin like a packet, so either all
+   * of the file must parse, or a first packet with a signed date.
+   */
+  static boolean isBinary(byte[] head) {
+    if (Armor.firstTag(head) != PacketTags.SIGNATURE) {
+      return false;
+    }
+    try {
+      PGPSignature first = new PGPSignature(new BCPGInputStream(new ByteArrayInputStream(head)));
+      return (first.hasSubpackets()
+              && first.getHashedSubPackets().hasSubpacket(SignatureSubpacketTags.CREATION_TIME))
+          || !parse(head).isEmpty();
+    } catch (IOException | PGPException | RuntimeException somethingElse) {
+      return false;
+    }
   }
 
   /** Returns true if it names the key as its issuer: by fingerprint, or without one by key ID. */
@@ -106,29 +149,53 @@ final class Signatures {
   static String verify(List<PGPSignature> all, PublicKey key, Data data) throws IOException {
     Stream<PGPSignature> own =
         key instanceof RSAPublicKey rsa
-            ? all.stream().filter(one -> isMadeBy(rsa, one)).limit(1)
+            ? all.stream().filter(one -> isMadeBy(rsa, one))
             : all.stream()
-                .filter(one -> one.getKeyAlgorithm() == PublicKeyAlgorithmTags.EDDSA_LEGACY);
+                .filter(
+                    one ->
+                        one.getKeyAlgorithm() == PublicKeyAlgorithmTags.EDDSA_LEGACY
+                            || one.getKeyAlgorithm() == PublicKeyAlgorithmTags.Ed25519);
     FormatException failure =
         new FormatException(
             FormatException.Kind.WRONG_KEY,
             "the signature was not made with this key: it names the key ID %016X"
                 .formatted(all.get(0).getKeyID()));
+    PGPPublicKey packet = bare(key);
+    Map<Long, String> good = new LinkedHashMap<>();
+    Map<Long, FormatException> invalid = new HashMap<>();
     for (PGPSignature one : own.toList()) {
       try {
-        return verify(
-            one,
-            new PGPPublicKey(
-                new OpenPgpKey(key, Instant.EPOCH).packet(), new JcaKeyFingerprintCalculator()),
-            data,
-            Instant.now());
-      } catch (PGPException e) {
-        throw new IllegalStateException("every JDK has SHA-1", e);
+        if (one.getKeyAlgorithm() == PublicKeyAlgorithmTags.Ed25519) {
+          throw unsupported("an Ed25519 signature in the encoding of RFC 9580", USE_GPG);
+        }
+        good.putIfAbsent(one.getKeyID(), verify(one, packet, data, Instant.now()));
       } catch (FormatException e) {
-        failure = e;
+        if (!DetachedSignatures.isUnsupported(e)) {
+          invalid.put(one.getKeyID(), e);
+        }
+        failure = failure.kind() == FormatException.Kind.BAD_SIGNATURE ? failure : e;
       }
     }
-    throw failure;
+    if (good.isEmpty()) {
+      throw failure;
+    }
+    // An invalid Ed25519 signature may be another key's, unless it names the same issuer as a good
+    // one.
+    for (var one : invalid.entrySet()) {
+      if (key instanceof RSAPublicKey || good.containsKey(one.getKey())) {
+        throw one.getValue();
+      }
+    }
+    return good.values().iterator().next();
+  }
+
+  private static PGPPublicKey bare(PublicKey key) {
+    try {
+      return new PGPPublicKey(
+          new OpenPgpKey(key, Instant.EPOCH).packet(), new JcaKeyFingerprintCalculator());
+    } catch (PGPException e) {
+      throw new IllegalStateException("every JDK has SHA-1", e);
+    }
   }
 
   /** Returns the algorithm and the time of a valid signature, in parentheses. */
@@ -136,7 +203,7 @@ final class Signatures {
       throws IOException {
     SignatureAlgorithm algorithm =
         Trailer.algorithm(signature.getHashAlgorithm())
-            .orElseThrow(() -> bad("its hash function is not SHA-256, SHA-384 or SHA-512"));
+            .orElseThrow(DetachedSignatures::unsupportedHash);
     requireUnderstood(signature);
     boolean rsa = key.getAlgorithm() == PublicKeyAlgorithmTags.RSA_GENERAL;
     try {
@@ -146,7 +213,9 @@ final class Signatures {
               : new BcPGPContentVerifierBuilderProvider(),
           key);
     } catch (PGPException | RuntimeException e) {
-      throw bad("the OpenPGP signature cannot be checked: " + Printable.cause(e));
+      throw signature.getKeyAlgorithm() == key.getAlgorithm()
+          ? unsupported("the algorithm of the OpenPGP key (" + Printable.cause(e) + ")", USE_GPG)
+          : bad("it has another algorithm than its key");
     }
     data.writeTo(updating(signature));
     if (!holds(signature)) {
@@ -179,7 +248,7 @@ final class Signatures {
 
   private static void requireUnderstood(PGPSignature signature) {
     if (signature.getVersion() != SignaturePacket.VERSION_4) {
-      throw bad("it has version " + signature.getVersion() + ", and only 4 is supported");
+      throw unsupported("an OpenPGP signature of version " + signature.getVersion(), USE_GPG);
     }
     if (signature.getSignatureType() != PGPSignature.BINARY_DOCUMENT
         && signature.getSignatureType() != PGPSignature.CANONICAL_TEXT_DOCUMENT) {

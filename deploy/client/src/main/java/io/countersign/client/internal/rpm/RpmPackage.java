@@ -2,6 +2,7 @@ package io.countersign.client.internal.rpm;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.rpm.TagTable.Value;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -155,12 +156,13 @@ public final class RpmPackage {
         "its header does not match its digest");
   }
 
-  private void checkPayload() throws IOException {
+  /** Checks that the header stands for the payload. */
+  public void checkPayload() throws IOException {
     if (fields.payloadSha256().isEmpty()) {
-      throw new FormatException(
+      throw DetachedSignatures.unsupported(
           file
-              + " has no SHA-256 of its payload, so a signature of its header would not cover it:"
-              + " build it with rpm 4.14 or later");
+              + " has no SHA-256 of its payload, as is usual before 4.14, so a signature of its header does not cover it",
+          "verify it with 'rpm -K', or build it with rpm 4.14 or later");
     }
     String found = hash("SHA-256", headerStart() + header.length).hex();
     if (!found.equalsIgnoreCase(fields.payloadSha256().get())) {

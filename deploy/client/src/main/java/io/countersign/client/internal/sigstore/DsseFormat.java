@@ -166,8 +166,12 @@ public final class DsseFormat extends JsonFormat {
     envelope
         .path("signatures")
         .forEach(one -> values.add(Octets.of(decode(one.path("sig").asText()))));
-    if (values.isEmpty() || values.size() > MAX_SIGNATURES) {
-      throw DetachedSignatures.bad("the envelope must have 1 to " + MAX_SIGNATURES + " signatures");
+    if (values.isEmpty()) {
+      throw DetachedSignatures.unsigned("the envelope has no signature");
+    }
+    if (values.size() > MAX_SIGNATURES) {
+      throw DetachedSignatures.unsupported(
+          "the envelope has over " + MAX_SIGNATURES + " signatures", "verify it with cosign");
     }
     return signedBy(message(statement), values);
   }
@@ -184,7 +188,7 @@ public final class DsseFormat extends JsonFormat {
               .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
               .readTree(in);
     } catch (JacksonException e) {
-      throw DetachedSignatures.bad("the DSSE envelope is damaged or cut, or the file has several");
+      throw unreadable("DSSE envelope", e);
     }
     if (!field(envelope, "payloadType").asText().equals(TYPE)) {
       throw new FormatException(

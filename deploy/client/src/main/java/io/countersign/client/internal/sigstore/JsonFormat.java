@@ -228,4 +228,11 @@ abstract class JsonFormat implements SignatureFormat, RebuiltInput {
       throw DetachedSignatures.bad("its base64 is damaged");
     }
   }
+
+  /** Returns the failure for a signature file that is not exactly one JSON value. */
+  static FormatException unreadable(String noun, JacksonException cause) {
+    return String.valueOf(cause.getMessage()).startsWith("Trailing token")
+        ? DetachedSignatures.several(noun + "s")
+        : DetachedSignatures.bad("the " + noun + " is damaged or cut");
+  }
 }

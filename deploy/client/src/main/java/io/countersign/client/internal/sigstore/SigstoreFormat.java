@@ -181,7 +181,7 @@ public final class SigstoreFormat implements FromDigest, RebuiltInput {
     try {
       bundle = Json.reader(JsonNode.class).readTree(DetachedSignatures.read(file));
     } catch (JacksonException e) {
-      throw bad("the sigstore bundle is damaged or cut");
+      throw JsonFormat.unreadable("sigstore bundle", e);
     }
     if (!READABLE.contains(bundle.path("mediaType").asText())
         || !bundle.at("/messageSignature/messageDigest/algorithm").asText().equals(HASH)) {

@@ -19,6 +19,7 @@ import io.countersign.client.internal.format.RebuiltInput;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
+import io.countersign.protocol.internal.ssh.SshCertificate;
 import io.countersign.protocol.internal.ssh.SshEncoding;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -28,6 +29,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.PublicKey;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +44,8 @@ import org.bouncycastle.util.Arrays;
 public final class SshSigFormat implements FromDigest, RebuiltInput {
   private static final String BEGIN = "-----BEGIN SSH SIGNATURE-----";
   private static final String END = "-----END SSH SIGNATURE-----";
+  private static final Pattern BLOCK = Pattern.compile(BEGIN + "([^-]*+)" + END);
+  private static final String DAMAGED = "the SSH signature is damaged or cut";
   private static final byte[] MAGIC = ascii("SSHSIG");
   private static final byte[] VERSION = {0, 0, 0, 1};
   private static final byte[] RESERVED = {};
@@ -202,13 +206,16 @@ public final class SshSigFormat implements FromDigest, RebuiltInput {
   @Override
   public List<FoundSignature> signatures(Optional<Path> document, Path signature)
       throws IOException {
-    Envelope found = Envelope.parse(DetachedSignatures.text(DetachedSignatures.read(signature)));
-    boolean needsMessage = document.isPresent() && found.algorithm().equals(SshEncoding.ED25519);
-    return List.of(
-        new FoundSignature(
-            found.value(),
-            needsMessage ? input(found, document.orElseThrow()).content() : Optional.empty(),
-            Map.of(NAMESPACE, found.namespace())));
+    List<FoundSignature> all = new ArrayList<>();
+    for (Envelope found : Envelope.readAll(signature)) {
+      boolean needsMessage = document.isPresent() && found.algorithm().equals(SshEncoding.ED25519);
+      all.add(
+          new FoundSignature(
+              found.value(),
+              needsMessage ? input(found, document.orElseThrow()).content() : Optional.empty(),
+              Map.of(NAMESPACE, found.namespace())));
+    }
+    return all;
   }
 
   @Override
@@ -217,37 +224,56 @@ public final class SshSigFormat implements FromDigest, RebuiltInput {
       throws IOException {
     Path signed = DetachedSignatures.require(document);
     String namespace = namespace(parameters);
-    Envelope found = Envelope.parse(DetachedSignatures.text(DetachedSignatures.read(signature)));
-    if (!found.key().equals(Octets.of(SshEncoding.key(key)))) {
+    List<Envelope> all = Envelope.readAll(signature);
+    List<Envelope> own =
+        all.stream().filter(one -> one.key().equals(Octets.of(SshEncoding.key(key)))).toList();
+    if (own.isEmpty()
+        && all.stream().anyMatch(one -> SshCertificate.resembles(one.key().toByteArray()))) {
+      throw unsupported("an SSH signature that names a certificate");
+    }
+    if (own.isEmpty()) {
       throw new FormatException(
           FormatException.Kind.WRONG_KEY,
-          "the signature was made with another key, " + SshEncoding.fingerprint(found.key()));
+          "the signature was made with another key, " + SshEncoding.fingerprint(all.get(0).key()));
     }
-    if (!found.namespace().equals(namespace)) {
+    List<Envelope> wanted = own.stream().filter(one -> one.namespace().equals(namespace)).toList();
+    if (wanted.isEmpty()) {
       throw bad(
           "it is for the namespace '%s', not '%s'. If you expect that, give --namespace"
-              .formatted(Name.printable(found.namespace()), namespace));
+              .formatted(Name.printable(own.get(0).namespace()), namespace));
     }
-    if (!input(found, signed).isSignedBy(key, found.value())) {
-      throw DetachedSignatures.changed();
+    for (Envelope found : wanted) {
+      if (!input(found, signed).isSignedBy(key, found.value())) {
+        throw DetachedSignatures.changed();
+      }
     }
-    return "good SSH signature (%s, namespace %s)".formatted(found.algorithm(), namespace);
+    return "good SSH signature (%s, namespace %s)".formatted(wanted.get(0).algorithm(), namespace);
   }
 
   @Override
   public List<Signed> signed(Optional<Path> document, Path signature) throws IOException {
-    Envelope found = Envelope.parse(DetachedSignatures.text(DetachedSignatures.read(signature)));
-    return List.of(new Signed(input(found, DetachedSignatures.require(document)), found.value()));
+    List<Signed> all = new ArrayList<>();
+    for (Envelope found : Envelope.readAll(signature)) {
+      if (Hash.find(one -> one.signatureLabel.equals(found.algorithm())).isPresent()) {
+        all.add(new Signed(input(found, DetachedSignatures.require(document)), found.value()));
+      }
+    }
+    return all;
+  }
+
+  private static FormatException unsupported(String form) {
+    return DetachedSignatures.unsupported(form, "verify it with 'ssh-keygen -Y verify'");
   }
 
   private ToBeSigned input(Envelope found, Path document) throws IOException {
     Hash hash =
         Hash.find(one -> one.label.equals(found.hash()))
-            .orElseThrow(() -> bad("its hash function is not sha256 or sha512"));
+            .orElseThrow(() -> unsupported("its hash function is not sha256 or sha512"));
     Hash scheme =
         Hash.find(one -> one.signatureLabel.equals(found.algorithm()))
             .orElseThrow(
-                () -> bad("its algorithm is not rsa-sha2-256, rsa-sha2-512 or ssh-ed25519"));
+                () ->
+                    unsupported("its algorithm is not rsa-sha2-256, rsa-sha2-512 or ssh-ed25519"));
     return ToBeSigned.of(
         name(),
         Purposes.DOCUMENT,
@@ -255,23 +281,28 @@ public final class SshSigFormat implements FromDigest, RebuiltInput {
         Message.of(found.namespace(), hash, document).bytes());
   }
 
-  /** The fields of a signature file. */
+  /** The fields of one armored block. */
   private record Envelope(
       Octets key, String namespace, String hash, String algorithm, Octets value) {
-    static Envelope parse(String file) {
-      String damaged = "the SSH signature is damaged or cut";
-      int begin = file.indexOf(BEGIN);
-      int end = file.indexOf(END);
-      if (begin < 0 || end < begin + BEGIN.length()) {
-        throw bad(damaged);
+    static List<Envelope> readAll(Path file) throws IOException {
+      String text = DetachedSignatures.text(DetachedSignatures.read(file));
+      List<String> blocks = BLOCK.matcher(text).results().map(one -> one.group(1)).toList();
+      if (blocks.isEmpty()) {
+        throw bad(DAMAGED);
       }
+      DetachedSignatures.requireAllRead(text, blocks.size());
+      DetachedSignatures.requireWithinLimit(blocks.size());
+      return blocks.stream().map(Envelope::parse).toList();
+    }
+
+    private static Envelope parse(String block) {
       try {
-        String base64 = file.substring(begin + BEGIN.length(), end).replaceAll("\\s", "");
+        String base64 = block.replaceAll("\\s", "");
         ByteBuffer in = ByteBuffer.wrap(Base64.getDecoder().decode(base64));
         byte[] start = new byte[MAGIC.length + VERSION.length];
         in.get(start);
         if (!Arrays.areEqual(start, Arrays.concatenate(MAGIC, VERSION))) {
-          throw bad("it is not an SSH signature of version 1");
+          throw unsupported("it is not an SSH signature of version 1");
         }
         Octets key = Octets.of(string(in));
         String namespace = text(in);
@@ -279,11 +310,11 @@ public final class SshSigFormat implements FromDigest, RebuiltInput {
         String hash = text(in);
         ByteBuffer signature = ByteBuffer.wrap(string(in));
         if (in.hasRemaining()) {
-          throw bad(damaged);
+          throw bad(DAMAGED);
         }
         return new Envelope(key, namespace, hash, text(signature), Octets.of(string(signature)));
       } catch (IllegalArgumentException | BufferUnderflowException e) {
-        throw bad(damaged);
+        throw bad(DAMAGED);
       }
     }
   }

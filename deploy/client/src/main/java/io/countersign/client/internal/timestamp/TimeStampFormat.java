@@ -6,6 +6,7 @@ import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.cms.SignerVerifiers;
 import io.countersign.client.internal.format.Derived;
+import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.SignatureFormat;
@@ -24,7 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.bouncycastle.asn1.ASN1Primitive;
+import org.bouncycastle.asn1.ASN1InputStream;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.cmp.PKIFreeText;
 import org.bouncycastle.asn1.cms.ContentInfo;
@@ -86,7 +87,7 @@ public final class TimeStampFormat implements SignatureFormat {
   @Override
   public boolean recognises(byte[] head) {
     try {
-      ASN1Sequence outer = ASN1Sequence.getInstance(ASN1Primitive.fromByteArray(head));
+      ASN1Sequence outer = ASN1Sequence.getInstance(new ASN1InputStream(head).readObject());
       if (isReply(outer)) {
         return TimeStampResp.getInstance(outer).getStatus() != null;
       }
@@ -144,7 +145,7 @@ public final class TimeStampFormat implements SignatureFormat {
     TimeStampTokenInfo info = token.getTimeStampInfo();
     SignatureAlgorithm hash = TokenEncoder.IMPRINTS.get(info.getMessageImprintAlgOID());
     if (hash == null) {
-      throw bad("its imprint does not use SHA-256, SHA-384 or SHA-512");
+      throw DetachedSignatures.unsupportedHash();
     }
     if (!DocumentDigests.hash(hash.hashAlgorithm(), file)
         .equals(Octets.of(info.getMessageImprintDigest()))) {
@@ -160,9 +161,11 @@ public final class TimeStampFormat implements SignatureFormat {
       TimeStampToken token = token(bytes);
       requireNoOtherKey(token, key);
       SignerInformation signer = token.toCMSSignedData().getSignerInfos().iterator().next();
-      if (!TokenEncoder.IMPRINTS.containsKey(signer.getDigestAlgorithmID().getAlgorithm())
-          || !signer.verify(SignerVerifiers.of(signer).build(key))) {
-        throw bad("it was changed, or another key or a weak hash function made it");
+      if (!TokenEncoder.IMPRINTS.containsKey(signer.getDigestAlgorithmID().getAlgorithm())) {
+        throw DetachedSignatures.unsupportedHash();
+      }
+      if (!signer.verify(SignerVerifiers.of(signer).build(key))) {
+        throw bad("it was changed, or another key made it");
       }
       return token;
     } catch (FormatException e) {
@@ -177,7 +180,13 @@ public final class TimeStampFormat implements SignatureFormat {
   }
 
   private static TimeStampToken token(byte[] bytes) throws IOException, TSPException {
-    ASN1Sequence outer = ASN1Sequence.getInstance(ASN1Primitive.fromByteArray(bytes));
+    ASN1InputStream in = new ASN1InputStream(bytes);
+    ASN1Sequence outer = ASN1Sequence.getInstance(in.readObject());
+    if (in.available() > 0) {
+      throw in.readObject() instanceof ASN1Sequence
+          ? DetachedSignatures.several("time stamps")
+          : bad("other data follows it");
+    }
     return new TimeStampToken(
         isReply(outer)
             ? tokenOf(TimeStampResp.getInstance(outer))
@@ -188,7 +197,7 @@ public final class TimeStampFormat implements SignatureFormat {
     // The statuses 0 and 1 grant a token.
     if (reply.getTimeStampToken() == null || reply.getStatus().getStatus().bitLength() > 1) {
       PKIFreeText text = reply.getStatus().getStatusString();
-      throw bad(
+      throw DetachedSignatures.unsigned(
           "the authority rejected the query"
               + (text == null ? "" : ": " + Printable.of(text.getStringAtUTF8(0).getString())));
     }

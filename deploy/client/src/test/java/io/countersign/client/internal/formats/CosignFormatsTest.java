@@ -83,7 +83,7 @@ class CosignFormatsTest {
         BAD_SIGNATURE,
         "damaged",
         () -> verify(envelope.replace("[{", "[" + "{},".repeat(9999) + "{"), KEY));
-    rejects(BAD_SIGNATURE, "several", () -> verify(envelope + envelope, KEY));
+    rejects(INPUT, "several", () -> verify(envelope + envelope, KEY));
     rejects(
         INPUT,
         "another case",

@@ -125,7 +125,21 @@ class JarFormatTest {
     rejects(BAD_SIGNATURE, "changed", () -> verify(with(signed, "a", "3"), KEY));
     rejects(BAD_SIGNATURE, "does not cover c", () -> verify(with(signed, "c", "3"), KEY));
     rejects(BAD_SIGNATURE, "lacks b", () -> verify(with(signed, "b", ""), KEY));
-    rejects(BAD_SIGNATURE, "no signature", () -> verify(input, KEY));
+    rejects(BAD_SIGNATURE, "not signed: the JAR has no signature", () -> verify(input, KEY));
+    rejects(INPUT, "apksigner", () -> verify(jar("AndroidManifest.xml", "1"), KEY));
+    rejects(
+        BAD_SIGNATURE,
+        "damaged",
+        () ->
+            verify(
+                jar(
+                    MANIFEST,
+                    "Manifest-Version: 1.0\n",
+                    "META-INF/A.SF",
+                    "1",
+                    "META-INF/A.EC",
+                    "2"),
+                KEY));
     rejects(WRONG_KEY, "another key", () -> verify(signed, OTHER));
     rejects(
         BAD_SIGNATURE,

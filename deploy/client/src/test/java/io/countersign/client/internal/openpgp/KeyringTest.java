@@ -1,6 +1,7 @@
 package io.countersign.client.internal.openpgp;
 
 import static io.countersign.client.FormatException.Kind.BAD_SIGNATURE;
+import static io.countersign.client.FormatException.Kind.INPUT;
 import static io.countersign.client.FormatException.Kind.WRONG_KEY;
 import static io.countersign.client.internal.format.FormatTrial.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,11 +10,13 @@ import io.countersign.client.FormatException;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.bouncycastle.util.Arrays;
 import org.junit.jupiter.api.Test;
@@ -59,6 +62,25 @@ class KeyringTest {
   private static void assertLapsed(Keyring.Verdict verdict, String why) {
     assertThat(verdict.lapsed()).isTrue();
     assertThat(verdict.sentence()).contains(why);
+  }
+
+  @Test
+  void eachKeyOfAKeyboxIsRead() throws IOException {
+    ByteBuffer box =
+        ByteBuffer.allocate(8192).putInt(32).putInt(0x01010002).putInt(0x4b425866).position(32);
+    // Type 0 is a deleted record.
+    for (var record :
+        List.of(Map.entry("moved", 2), Map.entry("revoked", 0), Map.entry("extended", 2))) {
+      byte[] key = read(samples(record.getKey())).encoded();
+      box.putInt(16 + key.length)
+          .putInt(record.getValue() << 24)
+          .putInt(16)
+          .putInt(key.length)
+          .put(key);
+    }
+    byte[] whole = Arrays.copyOf(box.array(), box.position());
+    assertThat(verify(whole, TEXT, NOW).sentence()).startsWith("good");
+    assertFails(INPUT, "cut", () -> read(Arrays.copyOf(whole, whole.length - 1)));
   }
 
   @Test

@@ -130,7 +130,7 @@ class OpenPgpFormatTest {
     String critical = foreign(0, sha256, fields -> fields.addNotationData(true, true, "a@b", "c"));
 
     assertThat(trial.verify("a\r\n", text)).startsWith("good");
-    assertFails(BAD_SIGNATURE, "hash function", () -> trial.verify("a\n", sha1));
+    assertFails(INPUT, "hash function", () -> trial.verify("a\n", sha1));
     assertFails(BAD_SIGNATURE, "of a document", () -> trial.verify("a\n", certification));
     assertFails(BAD_SIGNATURE, "expired", () -> trial.verify("a\n", expired));
     assertFails(BAD_SIGNATURE, "critical", () -> trial.verify("a\n", critical));

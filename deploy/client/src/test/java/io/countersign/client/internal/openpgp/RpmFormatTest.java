@@ -123,6 +123,22 @@ class RpmFormatTest {
   }
 
   @Test
+  void anOldFormIsNeitherBadNorUnsigned() throws IOException {
+    String signed = withoutDigests(sample("gpg-signed-v3.rpm"));
+    assertFails(INPUT, "before 4.14", () -> verify(retagged(signed, 5092, 8, 5091), KEY));
+    String joint = retagged(signed, 267, 7, 303);
+    assertFails(INPUT, "header and payload", () -> verify(joint, KEY));
+    assertFails(
+        INPUT,
+        "header and payload",
+        () -> format.signatures(Optional.empty(), trial.document(joint)));
+    assertFails(
+        BAD_SIGNATURE,
+        "not signed:",
+        () -> verify(retagged(withoutDigests(widget), 5092, 8, 5091), KEY));
+  }
+
+  @Test
   void earlierSignaturesAreReplaced() throws IOException {
     assertThat(trial.prepare(sample("gpg-signed.rpm"), DEFAULT).state(Prepared.NOTICE))
         .contains("signed already");

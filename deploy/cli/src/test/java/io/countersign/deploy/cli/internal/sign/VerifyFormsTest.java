@@ -8,28 +8,38 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.admin.internal.sign.PlainSignature;
 import io.countersign.deploy.cli.CountersignCommand;
+import io.countersign.protocol.internal.ssh.SshEncoding;
 import io.countersign.protocol.testing.SelfSignedRsa;
 import io.countersign.protocol.thresholdrsa.InsecureExistingKeys;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.PublicKey;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.MGF1ParameterSpec;
 import java.security.spec.PSSParameterSpec;
+import java.security.spec.RSAPublicKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.crypto.params.RSAKeyParameters;
 import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +105,76 @@ class VerifyFormsTest {
   }
 
   @Test
+  void eachKeyOfAFileIsTried() throws IOException, GeneralSecurityException {
+    PublicKey other =
+        KeyFactory.getInstance("RSA")
+            .generatePublic(
+                new RSAPublicKeySpec(
+                    publicKey.getModulus().add(BigInteger.TWO), publicKey.getPublicExponent()));
+    for (Function<PublicKey, String> form :
+        List.<Function<PublicKey, String>>of(
+            one -> PublicKeyFile.pem("PUBLIC KEY", one.getEncoded()),
+            one ->
+                "ssh-rsa " + Base64.getEncoder().encodeToString(SshEncoding.key(one)) + " a\n")) {
+      byte[] both = bytes(form.apply(other) + "\ufeff" + form.apply(publicKey));
+      assertThat(verify(DOCUMENT, signature, both)).isZero();
+      assertThat(verify(CHANGED, signature, both)).isEqualTo(10);
+      assertThat(
+              verify(DOCUMENT, signature, bytes(form.apply(other) + "# " + form.apply(publicKey))))
+          .isEqualTo(10);
+      assertThatThrownBy(() -> PublicKeyFile.readRecipient(file("key", both)))
+          .hasMessageContaining("several keys");
+    }
+  }
+
+  @Test
+  void theIssuerInAChainIsNoSigner() throws Exception {
+    X500Name name = new X500Name("CN=Second");
+    String first =
+        PublicKeyFile.pem(
+            "PUBLIC KEY",
+            KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPublic().getEncoded());
+    for (boolean ca : List.of(true, false)) {
+      byte[] second =
+          new JcaX509v3CertificateBuilder(
+                  name,
+                  BigInteger.ONE,
+                  certificate.getNotBefore(),
+                  certificate.getNotAfter(),
+                  name,
+                  publicKey)
+              .addExtension(Extension.basicConstraints, true, new BasicConstraints(ca))
+              .build(new JcaContentSignerBuilder("SHA256withRSA").build(key))
+              .getEncoded();
+      assertThat(
+              verify(DOCUMENT, signature, bytes(first + PublicKeyFile.pem("CERTIFICATE", second))))
+          .isEqualTo(ca ? 11 : 0);
+    }
+  }
+
+  @Test
+  void aKeyFileOfAnotherFormIsNotCalledDamaged() {
+    Map.of(
+            "SQLite format 3\0",
+            "gpg --export",
+            "{\"keys\":[]}",
+            "JWK Set",
+            "ecdsa-sha2-nistp256 AAAA",
+            "not RSA",
+            "a@example.org ssh-ed25519 AAAA",
+            "allowed_signers",
+            "---- BEGIN SSH2 PUBLIC KEY ----",
+            "ssh-keygen -i",
+            "-----BEGIN PKCS7-----",
+            "PKCS#7")
+        .forEach(
+            (content, form) ->
+                assertThatThrownBy(() -> PublicKeyFile.read(file("key", bytes(content))))
+                    .hasMessageContaining(form)
+                    .hasMessageNotContaining("damaged"));
+  }
+
+  @Test
   void textBehindACertificateIsNeverTakenForItsKey() throws GeneralSecurityException {
     String pem = PublicKeyFile.pem("PUBLIC KEY", spki);
     byte[] both =
@@ -143,6 +223,10 @@ class VerifyFormsTest {
   void anotherFormatIsNotBlamedOnTheKey() throws IOException {
     assertThat(verify(DOCUMENT, bytes("-----BEGIN PGP SIGNATURE-----\n"), spki)).isEqualTo(10);
     assertThat(verify(DOCUMENT, bytes("<html>404</html>"), spki)).isEqualTo(10);
+    for (String form :
+        List.of("-----BEGIN PGP MESSAGE-----\n", "{\"protected\":\"e30\",\"signature\":\"AA\"}")) {
+      assertThat(verify(DOCUMENT, bytes(form), spki)).isEqualTo(1);
+    }
     assertThat(verify(DOCUMENT, new byte[384], spki)).isEqualTo(11);
   }
 
@@ -181,7 +265,7 @@ class VerifyFormsTest {
       throws IOException, GeneralSecurityException {
     byte[] made = signed(Signature.getInstance(algorithm));
 
-    assertThat(verify(DOCUMENT, made, spki)).isEqualTo(10);
+    assertThat(verify(DOCUMENT, made, spki)).isEqualTo(1);
     assertThat(new PlainSignature(publicKey, made).brokenHash()).contains(hash);
   }
 
