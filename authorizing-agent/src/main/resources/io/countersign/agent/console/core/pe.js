@@ -12,6 +12,12 @@ const IS_DLL = 0x2000;
 const UEFI_SUBSYSTEMS = [10, 11, 12, 13];
 const LARGEST_HEADERS = 4 << 20;
 const LARGEST_SIGNATURES = 1 << 20;
+/** The revision and the type of a WIN_CERTIFICATE that holds a SignedData. */
+const SIGNED_DATA = 0x0002_0200;
+
+/** Returns true if no certificate table is at the listed place. @param {Blob} file @param {number} start @param {number} size */
+const isDropped = async (file, start, size) => start >= file.size
+  || (start + size !== file.size && start + 8 <= file.size && (await fieldsOf(partOf(file, start, 8))).number(4) !== SIGNED_DATA);
 
 /** @param {Blob} file @returns {Promise<import('./authenticode.js').Binary>} */
 export async function readPe(file) {
@@ -26,8 +32,9 @@ export async function readPe(file) {
   const directory = directories + 8 * CERTIFICATE_DIRECTORY;
   const [table, tableSize] = [number(directory), number(directory + 4)];
   const atEnd = table + tableSize === file.size && table % 8 === 0 && tableSize <= LARGEST_SIGNATURES;
-  requireIntact(table ? atEnd : !tableSize, 'it does not end with the signatures that it lists');
-  const content = partOf(file, 0, table || file.size);
+  const unsigned = !tableSize || await isDropped(file, table, tableSize);
+  requireIntact(unsigned || atEnd, 'it does not end with the signatures that it lists');
+  const content = partOf(file, 0, unsigned ? file.size : table);
 
   const [first, count] = [OPTIONAL_HEADER + number(OPTIONAL_SIZE, 2), number(SECTION_COUNT, 2)];
   let end = number(HEADERS_SIZE);

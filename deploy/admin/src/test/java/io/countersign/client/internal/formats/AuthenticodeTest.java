@@ -134,6 +134,42 @@ class AuthenticodeTest {
   }
 
   @Test
+  void anEntryForADroppedSignatureIsReplacedWithANotice() throws IOException {
+    byte[] plain = sample("app.exe");
+    byte[] signed = Files.readAllBytes(sign(FORMAT, KEY, program()));
+    for (int growth : List.of(0, 512, 8192)) {
+      Path edited = file(Arrays.copyOf(Arrays.copyOf(signed, plain.length), plain.length + growth));
+      assertThat(prepare(FORMAT, edited).state(Prepared.NOTICE)).contains("no longer has");
+      assertThat(sign(FORMAT, KEY, edited))
+          .hasSameBinaryContentAs(
+              sign(FORMAT, KEY, file(Arrays.copyOf(plain, plain.length + growth))));
+      rejects(BAD_SIGNATURE, "not signed:", () -> FORMAT.verify(edited, edited, PUBLIC));
+    }
+    for (int more : List.of(-8, 8)) {
+      Path other = file(Arrays.copyOf(signed, signed.length + more));
+      rejects(INPUT, "remove", () -> prepare(FORMAT, other));
+      rejects(BAD_SIGNATURE, "bad signature", () -> FORMAT.verify(other, other, PUBLIC));
+    }
+  }
+
+  @Test
+  void aProgramThatEndsInAnArchiveGetsANotice() throws IOException {
+    assertThat(prepare(FORMAT, program()).state()).doesNotContainKey(Prepared.NOTICE);
+    for (int comment : List.of(0, 65_535)) {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      out.write(sample("app.exe"));
+      try (ZipOutputStream zip = new ZipOutputStream(out)) {
+        zip.putNextEntry(new ZipEntry("App.class"));
+        zip.setComment("c".repeat(comment));
+      }
+      assertThat(prepare(FORMAT, file(out.toByteArray())).state(Prepared.NOTICE)).contains("JAR");
+      out.write(1);
+      assertThat(prepare(FORMAT, file(out.toByteArray())).state())
+          .doesNotContainKey(Prepared.NOTICE);
+    }
+  }
+
+  @Test
   void aSignatureHoldsOnlyForItsFileAndKey() throws IOException {
     for (String name : SAMPLES) {
       Path input = file(sample(name));

@@ -105,6 +105,7 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
         .orElse(true)) {
       throw new FormatException("--description must be one line of 1 to 100 printable characters");
     }
+    Map<String, String> state = new HashMap<>();
     try (FileBytes file = new FileBytes(input)) {
       Binary binary = Binary.of(file);
       if (binary.type() != Binary.Type.UEFI) {
@@ -113,9 +114,14 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
         throw file.refused("is a UEFI binary, and shim takes only SHA-256", "leave --hash out");
       }
       checkEarlierSignatures(binary, file, options);
+      List<String> notices = binary.notices();
+      if (!notices.isEmpty()) {
+        state.put(Prepared.NOTICE, String.join(". ", notices));
+      }
     }
     Derived derived = derive(input, options.terms(options.withoutTimestamp().parameters()));
-    return derived.prepared(options.key().purposeFor("cms")).withState(derived.parameters());
+    state.putAll(derived.parameters());
+    return derived.prepared(options.key().purposeFor("cms")).withState(state);
   }
 
   private static void requireCodeSigning(X509Certificate own) {

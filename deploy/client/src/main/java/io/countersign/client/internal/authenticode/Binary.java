@@ -53,4 +53,9 @@ sealed interface Binary permits PeImage, MsiPackage {
 
   /** Returns each stored ContentInfo, with any padding. */
   List<byte[]> signatures() throws IOException;
+
+  /** Returns the side effects of signing that the requester should know of. */
+  default List<String> notices() throws IOException {
+    return List.of();
+  }
 }

@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Refuses a file that opens as a ZIP or JAR with unsigned content. An MSI's signature covers
@@ -23,6 +24,7 @@ final class HiddenZip {
   private static final int END = 0x06054b50;
   private static final int END_SIZE = 12;
   private static final int END_OFFSET = 16;
+  private static final int END_COMMENT = 20;
   private static final int END_BYTES = 22;
 
   private static final int END64 = 0x06064b50;
@@ -65,6 +67,17 @@ final class HiddenZip {
         zip.checkArchive(start + at);
       }
     }
+  }
+
+  /** Returns true if a ZIP's last record and its comment end exactly with the file. */
+  static boolean isAtEnd(FileBytes file) throws IOException {
+    int length = (int) Math.min(file.size(), REACH);
+    ByteBuffer tail = file.read(file.size() - length, length);
+    return IntStream.rangeClosed(0, length - END_BYTES)
+        .anyMatch(
+            at ->
+                tail.getInt(at) == END
+                    && at + END_BYTES + tail.getChar(at + END_COMMENT) == length);
   }
 
   private void addRuns(CompoundFile container, CompoundFile.Storage storage) throws IOException {

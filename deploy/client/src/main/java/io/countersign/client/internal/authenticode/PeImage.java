@@ -100,14 +100,43 @@ final class PeImage implements Binary {
   private long findContentEnd() throws IOException {
     long start = file.u32(directory);
     long size = file.u32(directory + Integer.BYTES);
-    if (start == 0 && size == 0) {
+    if (size == 0 || isDropped(start, size)) {
       return file.size();
     }
-    file.require(start + size == file.size(), "it does not end with the signatures that it lists");
+    if (start + size != file.size()) {
+      throw file.refused(
+          "is damaged (it does not end with the signatures that it lists)",
+          "copy it again, or run 'osslsigncode remove-signature' on the original before you edit it");
+    }
     file.require(
         start == aligned(start) && size <= MAX_SIGNATURE_BYTES,
         "its signatures are misaligned or exceed 1 MiB");
     return start;
+  }
+
+  /**
+   * Returns true if no certificate table is at the listed place. Resource editors drop the table
+   * and keep its entry. All of the file is then content, so no byte escapes the digest.
+   */
+  private boolean isDropped(long start, long size) throws IOException {
+    return start >= file.size()
+        || (start + size != file.size()
+            && start + Long.BYTES <= file.size()
+            && file.u32(start + Integer.BYTES) != SIGNED_DATA);
+  }
+
+  @Override
+  public List<String> notices() throws IOException {
+    List<String> notices = new ArrayList<>();
+    if (contentEnd == file.size() && file.u32(directory + Integer.BYTES) != 0) {
+      notices.add(
+          "its header lists a signature that the file no longer has, and the new one replaces that entry. If you did not edit the file, check that it is not cut");
+    }
+    if (HiddenZip.isAtEnd(file)) {
+      notices.add(
+          "WARNING: it ends in a ZIP or JAR. The signature will follow that, so 'java -jar' and other strict readers will not open the signed copy. Try the copy before you publish it, or ship the archive beside the program");
+    }
+    return notices;
   }
 
   /**
@@ -124,7 +153,7 @@ final class PeImage implements Binary {
       file.require(end <= contentEnd, "a section is cut");
     }
     if (type == Type.UEFI && !adjacent) {
-      throw file.refused(
+      throw file.unsupported(
           "has gaps or overlaps between its sections, so verifiers disagree on its digest",
           "link it without them");
     }
