@@ -8,6 +8,8 @@ import io.countersign.client.FormatException;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.client.internal.openpgp.OthersSignatures;
+import io.countersign.client.internal.openpgp.RpmKeyFile;
+import io.countersign.client.internal.openpgp.Sha1Signatures;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -92,6 +94,8 @@ final class CertificateFiles {
     session
         .listener()
         .progress("publish " + target + ": users see the change only once they have that file");
+    session.listener().progress(new RpmKeyFile(result).advice(key));
+    new Sha1Signatures(result).warnings().forEach(session.listener()::progress);
   }
 
   static String validity(OpenPgpCertificate.Key key, Instant now) {

@@ -12,7 +12,10 @@ import io.countersign.client.internal.openpgp.CertificateEdits.Edit;
 import io.countersign.client.internal.openpgp.Expiry;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.client.internal.openpgp.RpmKeyFile;
+import io.countersign.client.internal.openpgp.Sha1Signatures;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -24,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Changes an OpenPGP key whose primary key is in the ring: sets an expiry, adds a user ID, binds a
@@ -107,18 +111,46 @@ public final class KeyUpkeep {
   }
 
   /**
-   * Sets the expiry of the primary key or of a subkey.
+   * Sets the expiry of the primary key or of a subkey. A subkey in the ring first replaces a
+   * back-signature that uses SHA-1.
    *
    * @param subkey a ring key's name or a fingerprint; absent for the primary key
    */
   public Reply expire(Optional<String> subkey, Expiry expiry)
       throws IOException, InterruptedException {
     OpenPgpCertificate.Key key = part(subkey);
-    return run(
-        "expire " + key.fingerprint() + " " + expiry.text(),
-        Map.of(),
-        edits -> edits.expire(key, expiry),
-        this::publish);
+    String command = "expire " + key.fingerprint() + " " + expiry.text();
+    Map<String, String> waiting = waitingState();
+    // Once the binding is requested, it is finished as it began.
+    boolean renews =
+        waiting.containsKey(START)
+            ? waiting.containsKey(BACK)
+            : new Sha1Signatures(certificate).inBackSignature(key);
+    Optional<String> signer = renews ? usableHolder(key) : Optional.empty();
+    if (signer.isEmpty()) {
+      return run(command, Map.of(), edits -> edits.expire(key, expiry), this::publish);
+    }
+    if (!waiting.containsKey(BACK)) {
+      var unused = edits(Instant.now()).expire(key, expiry); // Refuses before anybody is asked.
+    }
+    return runWithBackSignature(
+        signer.get(), command, back -> edits -> edits.expire(key, expiry, back), this::publish);
+  }
+
+  /** Returns the ring key that is this subkey, if this requester may use it. */
+  private Optional<String> usableHolder(OpenPgpCertificate.Key subkey) {
+    return session.ring().keys().stream()
+        .filter(key -> !key.deleted() && certificate.find(key.verificationKey()).contains(subkey))
+        .map(Ring.KeySet::name)
+        .filter(
+            name ->
+                RequesterRights.hasKey(session.ring().policy(), session.access().requester(), name))
+        .findFirst();
+  }
+
+  /** Returns what the pending file keeps of a request that waits; empty if there is none. */
+  private Map<String, String> waitingState() throws IOException {
+    return PendingFile.read(pending).map(file -> file.items().get(0).state()).orElse(Map.of());
   }
 
   public Reply addUserId(String text) throws IOException, InterruptedException {
@@ -143,20 +175,38 @@ public final class KeyUpkeep {
         key.isPrimary() ? this::keepRevoked : this::publish);
   }
 
-  /**
-   * Binds a ring key as a subkey, in two requests: the subkey's back-signature, and then the
-   * primary key's binding. The second request's pending file keeps the first result.
-   */
+  /** Binds a ring key as a subkey. */
   public Reply bind(String name, Expiry expiry) throws IOException, InterruptedException {
     SigningKey subkey =
         new KeyCertificates(session.access()).identity(session.signingKey(name).name());
-    List<String> back = new ArrayList<>();
-    PendingFile.read(pending)
-        .map(file -> file.items().get(0).state().get(BACK))
-        .ifPresent(back::add);
     var unused = CertificateFiles.stored(session, name, given); // Warns before anybody is asked.
-    if (back.isEmpty()) {
+    if (!waitingState().containsKey(BACK)) {
       edits(Instant.now()).requireBindable(subkey, expiry);
+    }
+    return runWithBackSignature(
+        name,
+        "bind " + name + " " + expiry.text(),
+        back -> edits -> edits.bind(subkey, expiry, back),
+        changed -> {
+          publish(changed);
+          if (CertificateFiles.stored(session, name, given).isEmpty()) {
+            say(
+                "to record %s as this key's subkey, run 'countersign key openpgp set %<s %s --replace'"
+                    .formatted(name, target));
+          }
+        });
+  }
+
+  /**
+   * Makes a change in two requests: the subkey's back-signature, and then the primary key's
+   * binding. The second request's pending file keeps the first result.
+   */
+  private Reply runWithBackSignature(
+      String name, String command, Function<byte[], Change> change, Sink sink)
+      throws IOException, InterruptedException {
+    List<String> back = new ArrayList<>();
+    Optional.ofNullable(waitingState().get(BACK)).ifPresent(back::add);
+    if (back.isEmpty()) {
       say(
           "this takes two requests: first %s consents, and then %s binds it"
               .formatted(name, primary));
@@ -171,17 +221,10 @@ public final class KeyUpkeep {
       }
     }
     return run(
-        "bind " + name + " " + expiry.text(),
+        command,
         Map.of(BACK, back.get(0)),
-        edits -> edits.bind(subkey, expiry, Octets.ofHex(back.get(0)).toByteArray()),
-        changed -> {
-          publish(changed);
-          if (CertificateFiles.stored(session, name, given).isEmpty()) {
-            say(
-                "to record %s as this key's subkey, run 'countersign key openpgp set %<s %s --replace'"
-                    .formatted(name, target));
-          }
-        });
+        change.apply(Octets.ofHex(back.get(0)).toByteArray()),
+        sink);
   }
 
   private OpenPgpCertificate.Key part(Optional<String> subkey) {
@@ -265,5 +308,6 @@ public final class KeyUpkeep {
     say(
         "keep %s private. To revoke the key, publish that file and run 'countersign key openpgp set %s %s'"
             .formatted(target, primary, target));
+    say(new RpmKeyFile(revoked).advice(primary));
   }
 }

@@ -85,7 +85,9 @@ public record Adoption(OpenPgpCertificate certificate, SigningKey subkey) {
     return AdoptionScript.of(certificate.primary().fingerprint(), subkey, expires);
   }
 
-  /** Returns the packet of a valid back-signature that any binding of the subkey has. */
+  /**
+   * Returns the packet of a valid back-signature without SHA-1 that any binding of the subkey has.
+   */
   public Optional<byte[]> backSignature() {
     return bindings().stream()
         .flatMap(
@@ -93,6 +95,7 @@ public record Adoption(OpenPgpCertificate certificate, SigningKey subkey) {
                 SelfSignatures.backSignature(
                     one, certificate.primary().packet(), bound().orElseThrow().packet())
                     .stream())
+        .filter(back -> !SelfSignatures.usesSha1(back))
         .findFirst()
         .map(KeyPacket::encoded);
   }
@@ -119,7 +122,7 @@ public record Adoption(OpenPgpCertificate certificate, SigningKey subkey) {
                 .getEncoded());
       }
     }
-    // Of two copies of a binding, a merge keeps the one with a valid back-signature.
+    // Of two copies of a binding, a merge keeps the one with the better back-signature.
     OpenPgpCertificate whole =
         certificate.merge(OpenPgpCertificate.readAll(copies.toByteArray()).get(0));
     if (!whole.find(fingerprint()).orElseThrow().signs()) {

@@ -18,8 +18,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.bouncycastle.bcpg.BCPGInputStream;
+import org.bouncycastle.bcpg.PacketTags;
 import org.bouncycastle.bcpg.PublicKeyPacket;
-import org.bouncycastle.bcpg.PublicSubkeyPacket;
 import org.bouncycastle.bcpg.SignatureSubpacket;
 import org.bouncycastle.bcpg.SignatureSubpacketTags;
 import org.bouncycastle.bcpg.sig.KeyExpirationTime;
@@ -34,12 +34,11 @@ import org.bouncycastle.openpgp.PGPPublicKeyRing;
 import org.bouncycastle.openpgp.PGPSignature;
 import org.bouncycastle.openpgp.PGPSignatureSubpacketGenerator;
 import org.bouncycastle.openpgp.operator.bc.BcPGPContentVerifierBuilderProvider;
-import org.bouncycastle.openpgp.operator.jcajce.JcaKeyFingerprintCalculator;
 
 /**
  * Builds the self-signatures that change an OpenPGP certificate, and adds them once the ring has
- * signed. Earlier self-signatures stay, because some verifiers judge a signature by what the
- * certificate said at its time.
+ * signed. Earlier self-signatures without SHA-1 stay, because some verifiers judge a signature by
+ * what the certificate said at its time.
  */
 public record CertificateEdits(
     OpenPgpCertificate certificate, SignatureAlgorithm algorithm, Instant now) {
@@ -96,14 +95,7 @@ public record CertificateEdits(
               .flatMap(
                   area -> Stream.of(area.getSubpackets(SignatureSubpacketTags.EMBEDDED_SIGNATURE)))
               .toList();
-      return List.of(
-          overKey(
-              "set a subkey's expiry",
-              PGPSignature.SUBKEY_BINDING,
-              key.packet(),
-              after(old),
-              renewed(old, key, end),
-              back));
+      return rebind(key, end, back);
     }
     // Programs differ in which self-signature they take the expiry from.
     List<Edit> all = new ArrayList<>();
@@ -129,6 +121,28 @@ public record CertificateEdits(
       throw noSelfSignature();
     }
     return all;
+  }
+
+  /** Sets a subkey's expiry, and replaces its back-signature with this packet. */
+  public List<Edit> expire(OpenPgpCertificate.Key subkey, Expiry expiry, byte[] back)
+      throws IOException {
+    OpenPgpCertificate.Key key = own(subkey);
+    requireUnrevoked(key);
+    return rebind(key, expiry.after(now), embedded(key.packet(), back));
+  }
+
+  private List<Edit> rebind(
+      OpenPgpCertificate.Key subkey, Optional<Instant> end, List<SignatureSubpacket> back)
+      throws IOException {
+    PGPSignature old = subkey.binding().orElseThrow();
+    return List.of(
+        overKey(
+            "set a subkey's expiry",
+            PGPSignature.SUBKEY_BINDING,
+            subkey.packet(),
+            after(old),
+            renewed(old, subkey, end),
+            back));
   }
 
   /** Adds a user ID, with the expiry and the preferences that the key has. */
@@ -180,12 +194,23 @@ public record CertificateEdits(
     List<SignatureSubpacket> fields =
         new ArrayList<>(List.of(new KeyFlags(false, KeyFlags.SIGN_DATA)));
     expiry.after(now).ifPresent(end -> fields.add(lifetime(subkey.created(), end)));
+    PGPPublicKey key =
+        new KeyPacket(PacketTags.PUBLIC_SUBKEY, Octets.of(own.getEncodedContents()))
+            .key()
+            .orElseThrow();
+    return List.of(
+        overKey(
+            "bind the subkey " + subkey.name(),
+            PGPSignature.SUBKEY_BINDING,
+            key,
+            notBefore(subkey.created()),
+            fields,
+            embedded(key, back)));
+  }
+
+  /** Verifies the packet of a back-signature, and returns it as a binding's unhashed area. */
+  private List<SignatureSubpacket> embedded(PGPPublicKey key, byte[] back) throws IOException {
     try {
-      PGPPublicKey key =
-          new PGPPublicKey(
-              new PublicSubkeyPacket(
-                  own.getVersion(), own.getAlgorithm(), own.getTime(), own.getKey()),
-              new JcaKeyFingerprintCalculator());
       PGPSignature consent = new PGPSignature(new BCPGInputStream(new ByteArrayInputStream(back)));
       consent.init(new BcPGPContentVerifierBuilderProvider(), key);
       if (!consent.verifyCertification(primary(), key)) {
@@ -193,14 +218,7 @@ public record CertificateEdits(
       }
       var unhashed = new PGPSignatureSubpacketGenerator();
       unhashed.addEmbeddedSignature(false, consent);
-      return List.of(
-          overKey(
-              "bind the subkey " + subkey.name(),
-              PGPSignature.SUBKEY_BINDING,
-              key,
-              notBefore(subkey.created()),
-              fields,
-              List.of(unhashed.generate().toArray())));
+      return List.of(unhashed.generate().toArray());
     } catch (PGPException e) {
       throw new FormatException(
           FormatException.Kind.CHANGED,

@@ -81,7 +81,18 @@ final class CertificateParts {
         .merge(
             Octets.of(one.getSignatureTrailer()),
             one,
-            (kept, copy) -> !isIntact(part, kept) && isIntact(part, copy) ? copy : kept);
+            (kept, copy) -> isBetter(part, copy, kept) ? copy : kept);
+  }
+
+  private boolean isBetter(KeyPacket part, PGPSignature copy, PGPSignature kept) {
+    return isIntact(part, copy)
+        && (!isIntact(part, kept)
+            || (isAgreedWithSha1(part, kept) && !isAgreedWithSha1(part, copy)));
+  }
+
+  private boolean isAgreedWithSha1(KeyPacket part, PGPSignature binding) {
+    return part.tag() == PacketTags.PUBLIC_SUBKEY
+        && SelfSignatures.hasSha1BackSignature(binding, primary, part.key().orElseThrow());
   }
 
   /**
@@ -123,12 +134,34 @@ final class CertificateParts {
         .toList();
   }
 
+  /**
+   * Returns a part's signatures, without superseded ones that use SHA-1: a strict verifier may
+   * refuse the whole file for those. Revocations and the naming of a revoker always stay.
+   */
+  private List<PGPSignature> published(KeyPacket part) {
+    List<PGPSignature> kept = new ArrayList<>();
+    List<PGPSignature> weak = new ArrayList<>();
+    for (PGPSignature one : signatures(part)) {
+      kept.add(one);
+      if (SelfSignatures.isRevocation(one) || SelfSignatures.namesRevoker(one)) {
+        continue;
+      }
+      if (SelfSignatures.usesSha1(one) || isAgreedWithSha1(part, one)) {
+        weak.add(one);
+      } else {
+        kept.removeAll(weak);
+        weak.clear();
+      }
+    }
+    return kept;
+  }
+
   byte[] encoded() throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (int tag : List.of(PacketTags.PUBLIC_KEY, PacketTags.USER_ID, PacketTags.PUBLIC_SUBKEY)) {
       for (KeyPacket part : parts(tag)) {
         out.write(part.encoded());
-        for (PGPSignature one : signatures(part)) {
+        for (PGPSignature one : published(part)) {
           one.encode(out);
         }
       }

@@ -181,12 +181,20 @@ public record KeyCertificates(RingAccess access) {
   public Optional<String> warning(String name, String format, Instant now)
       throws InterruptedException {
     return (isOpenPgp(format) ? ifAvailable(name) : Optional.<Octets>empty())
-        .map(certificate -> placeOf(access.key(name), certificate))
-        .flatMap(key -> key.signs() ? key.lapse(now) : Optional.of("may only certify keys"))
+        .flatMap(certificate -> warning(access.key(name), certificate, now));
+  }
+
+  private static Optional<String> warning(SigningKey signer, Octets certificate, Instant now) {
+    OpenPgpCertificate.Key key = placeOf(signer, certificate);
+    return (key.signs() ? key.lapse(now) : Optional.of("may only certify keys"))
         .map(
             why ->
                 "warning: OpenPGP key %s %s, so verifiers will reject the signature"
-                    .formatted(name, why));
+                    .formatted(signer.name(), why))
+        .or(
+            () ->
+                new Sha1Signatures(holding(signer, certificate))
+                    .warnings(key).stream().findFirst());
   }
 
   private static boolean isOpenPgp(String format) {

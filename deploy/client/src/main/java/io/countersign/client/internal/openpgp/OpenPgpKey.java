@@ -88,7 +88,7 @@ public record OpenPgpKey(PublicKey key, Instant created) {
     }
   }
 
-  PublicKeyPacket packet() {
+  public PublicKeyPacket packet() {
     return new PublicKeyPacket(
         PublicKeyPacket.VERSION_4,
         switch (KeyType.of(key)) {

@@ -2,6 +2,7 @@ package io.countersign.client.internal.openpgp;
 
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -59,6 +60,7 @@ final class SelfSignatures {
     return backSignature(binding, primary, subkey).isPresent();
   }
 
+  /** Returns a binding's valid back-signature, preferring one without SHA-1. */
   static Optional<KeyPacket> backSignature(
       PGPSignature binding, PGPPublicKey primary, PGPPublicKey subkey) {
     return Stream.of(binding.getHashedSubPackets(), binding.getUnhashedSubPackets())
@@ -66,7 +68,25 @@ final class SelfSignatures {
         .map(inner -> new KeyPacket(PacketTags.SIGNATURE, Octets.of(inner.getData())))
         .filter(
             packet -> packet.signature().filter(back -> agrees(back, primary, subkey)).isPresent())
-        .findFirst();
+        .min(Comparator.comparing((KeyPacket back) -> usesSha1(back)));
+  }
+
+  static boolean usesSha1(PGPSignature one) {
+    return one.getHashAlgorithm() == HashAlgorithmTags.SHA1;
+  }
+
+  static boolean usesSha1(KeyPacket signature) {
+    return usesSha1(signature.signature().orElseThrow());
+  }
+
+  /** Returns true if the subkey has agreed to its binding, but only with SHA-1. */
+  static boolean hasSha1BackSignature(
+      PGPSignature binding, PGPPublicKey primary, PGPPublicKey subkey) {
+    return backSignature(binding, primary, subkey).filter(SelfSignatures::usesSha1).isPresent();
+  }
+
+  static boolean namesRevoker(PGPSignature self) {
+    return self.getHashedSubPackets().hasSubpacket(REVOCATION_KEY);
   }
 
   private static boolean agrees(PGPSignature back, PGPPublicKey primary, PGPPublicKey subkey) {

@@ -1,13 +1,12 @@
 package io.countersign.deploy.keyfile.internal;
 
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.client.internal.openpgp.Sha1Signatures;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.PublicKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
-import org.bouncycastle.bcpg.HashAlgorithmTags;
 
 /**
  * The public side of an OpenPGP key that is imported.
@@ -38,12 +37,7 @@ public record OpenPgpIdentity(Octets certificate, String fingerprint) {
     }
     key.lapse(now)
         .ifPresent(lapse -> remarks.add("warning: it " + lapse + ". Extend it before it signs"));
-    if (Stream.of(whole.primary(), key)
-        .flatMap(one -> one.binding().stream())
-        .anyMatch(one -> one.getHashAlgorithm() == HashAlgorithmTags.SHA1)) {
-      remarks.add(
-          "warning: its self-signature uses SHA-1, which sq and newer releases of apt reject. Set its expiry again, which renews that signature");
-    }
+    remarks.addAll(new Sha1Signatures(whole).warnings());
     return remarks;
   }
 }

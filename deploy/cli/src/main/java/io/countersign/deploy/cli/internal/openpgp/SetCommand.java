@@ -3,6 +3,8 @@ package io.countersign.deploy.cli.internal.openpgp;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.client.internal.openpgp.RpmKeyFile;
+import io.countersign.client.internal.openpgp.Sha1Signatures;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -64,6 +66,12 @@ final class SetCommand implements Callable<Integer> {
       place
           .lapse(Instant.now())
           .ifPresent(why -> Console.say(SafeText.line("warning: the key " + why)));
+      OpenPgpCertificate certificate = OpenPgpCertificate.readAll(stored.toByteArray()).get(0);
+      new Sha1Signatures(certificate).warnings().forEach(Console::say);
+      RpmKeyFile rpm = new RpmKeyFile(certificate);
+      if (rpm.hasRevocation()) {
+        Console.say(rpm.advice(name));
+      }
       if (options.json()) {
         Console.json(Map.of("exit", 0, "key", name, "fingerprint", place.fingerprint()));
       } else {

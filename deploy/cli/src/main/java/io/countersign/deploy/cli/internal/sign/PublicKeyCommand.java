@@ -9,6 +9,8 @@ import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.formats.PublicKeys;
 import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.client.internal.openpgp.KeyCertificates;
+import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.client.internal.openpgp.RpmKeyFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.file.CommandInputs;
@@ -56,7 +58,8 @@ final class PublicKeyCommand implements Callable<Integer> {
       names = "--as",
       paramLabel = "FORM",
       defaultValue = "pem",
-      description = "pem, der, jwk, ssh, minisign or openpgp (default: pem).")
+      description =
+          "pem, der, jwk, ssh, minisign, openpgp, or rpm: openpgp without revoked subkeys (default: pem).")
   private String form = "pem";
 
   @Option(
@@ -79,12 +82,13 @@ final class PublicKeyCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     options.defaultToOnlyRing();
-    if (!List.of("pem", "der", "jwk", "ssh", "minisign", "openpgp").contains(form)) {
+    if (!List.of("pem", "der", "jwk", "ssh", "minisign", "openpgp", "rpm").contains(form)) {
       throw new CommandFailure(
-          ExitCode.LOCAL, "--as is pem, der, jwk, ssh, minisign or openpgp, got '" + form + "'");
+          ExitCode.LOCAL,
+          "--as is pem, der, jwk, ssh, minisign, openpgp or rpm, got '" + form + "'");
     }
-    boolean openPgp = form.equals("openpgp");
-    if (!openPgp && !userId.isEmpty()) {
+    boolean openPgp = form.equals("openpgp") || form.equals("rpm");
+    if (!form.equals("openpgp") && !userId.isEmpty()) {
       throw new CommandFailure(ExitCode.LOCAL, "--user-id is only for --as openpgp");
     }
     OutputFile target =
@@ -138,7 +142,14 @@ final class PublicKeyCommand implements Callable<Integer> {
                         "an OpenPGP key needs a name: add --user-id 'Example <release@example.org>', or give its published certificate to 'countersign key openpgp set'"));
     result.put(
         "fingerprint", KeyCertificates.placeOf(session.access().key(name), known).fingerprint());
-    writeArmored(KeyCertificates.armored(known), target, result);
+    RpmKeyFile rpm = new RpmKeyFile(OpenPgpCertificate.readAll(known.toByteArray()).get(0));
+    boolean forRpm = form.equals("rpm");
+    writeArmored(KeyCertificates.armored(forRpm ? rpm.encoded() : known), target, result);
+    if (forRpm) {
+      Console.say(rpm.update());
+    } else if (rpm.hasRevocation()) {
+      Console.say(rpm.advice(name));
+    }
   }
 
   private void writeArmored(byte[] armored, OutputFile target, Map<String, Object> result)
