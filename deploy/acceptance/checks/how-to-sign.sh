@@ -11,7 +11,7 @@
 . "$(dirname "$0")/../library/rpm.sh"
 
 ip link set lo up
-PATH=$PATH:$root/target/shipping/bin:$(newest /usr/lib/linux-kbuild-*/scripts)
+PATH=$PATH:$root/target/shipping/bin:$root/target/packagers/bin:$(newest /usr/lib/linux-kbuild-*/scripts)
 # The page stops a server by the id of its subshell.
 countersign() { if [ "$1" = serve ]; then exec "$countersign" "$@"; else cs "$@"; fi; }
 token='' vault=''
@@ -25,6 +25,8 @@ vault=$!
 
 make_rpms "$PWD/built" 1
 cp built/*.rpm widget.rpm
+must helm create widget
+must helm package widget --version 1.0.0
 cp /usr/lib/systemd/boot/efi/systemd-boot*.efi boot.efi
 cc -c -x c -o widget.ko - <<<'int init_module(void) { return 0; }'
 digest=$(sha256sum widget.rpm | cut -d' ' -f1)

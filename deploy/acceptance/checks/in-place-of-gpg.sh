@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the commands of docs/sign/in-place-of-gpg.md: git, Maven, debsign and aptly sign through countersign-gpg.
+# Runs the commands of docs/sign/in-place-of-gpg.md, in which stock tools sign through countersign-gpg.
 # Needs the tools of '.ci/install --full', and root: once Maven has fetched its plugin, the tools get only a loopback.
 set -euo pipefail
 plugin=3.2.7
@@ -11,11 +11,14 @@ fi
 . "$(dirname "$0")/../scenarios/library.sh"
 # shellcheck source=deploy/acceptance/library/page.sh
 . "$(dirname "$0")/../library/page.sh"
+# shellcheck source=deploy/acceptance/library/rpm.sh
+. "$(dirname "$0")/../library/rpm.sh"
 
 ip link set lo up
 countersign() { cs "$@"; }
 mvn() { command mvn --offline --batch-mode "$@"; }
-export HOME=$work/user GNUPGHOME=$work/user/gnupg PATH=$root/deploy/bin:$PATH
+gradle() { JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 command gradle --offline --no-daemon --gradle-user-home "$work/gradle" "$@"; }
+export HOME=$work/user GNUPGHOME=$work/user/gnupg PATH=$root/deploy/bin:$PATH:$root/target/packagers/bin
 mkdir -p "$work/step" "$GNUPGHOME"
 echo no-autostart >"$GNUPGHOME/gpg.conf"
 cd "$work/step"
@@ -34,7 +37,23 @@ cat >pom.xml <<END
   </plugin></plugins></build>
 </project>
 END
+mkdir lib
+echo "include 'lib'" >settings.gradle
+cat >lib/build.gradle <<END
+plugins { id 'java'; id 'maven-publish'; id 'signing' }
+group = 'org.example'
+version = '1.0'
+publishing { publications { lib(MavenPublication) { from components.java } } }
+signing { useGpgCmd(); sign publishing.publications }
+END
+make_rpms "$PWD/built" 1
+cp built/*.rpm widget.rpm
+mkdir conf
+printf '%s\n' 'Codename: stable' 'Components: main' 'Architectures: amd64' 'SignWith: main' >conf/distributions
+must ostree init --repo=images --mode=archive
 mkdir -p app/debian/source
+printf '%s\n' '#!/usr/bin/make -f' clean: >app/debian/rules
+chmod +x app/debian/rules
 echo '3.0 (native)' >app/debian/source/format
 printf '%s\n' 'Source: app' 'Section: misc' 'Priority: optional' 'Maintainer: Ada <ada@example.org>' '' 'Package: app' 'Architecture: all' 'Description: A sample' >app/debian/control
 printf '%s\n' 'app (1.0) stable; urgency=low' '' '  * A sample.' '' ' -- Ada <ada@example.org>  Mon, 01 Jan 2024 00:00:00 +0000' >app/debian/changelog
@@ -45,8 +64,44 @@ must aptly repo add app app_1.0.dsc
 
 follow_page "$root/deploy/docs/sign/in-place-of-gpg.md"
 must gpg --verify ~/.aptly/public/dists/stable/Release{.gpg,}
-must cs request list
+must gpg --verify dists/stable/Release{.gpg,}
+must gpg --verify app_1.0_source.buildinfo
+must rpm_accepts release.asc widget.rpm
+must ostree remote add --repo=images --gpg-import=release.asc self "file://$PWD/images"
+says 0 'Good signature' ostree show --repo=images --gpg-verify-remote=self stable
+must cs request list --limit 0
+has said lib-1.0.{jar,pom,module} app_1.0_source.buildinfo widget-1-1.0-1.noarch.rpm 'Release of stable'
 has said "git tag v1.0 of" 'git commit Prepare 1.0' app-1.0.pom app_1.0.dsc Release
+
+says 0 '^sec  *rsa2048/.*(key main)' countersign-gpg -K release@example.org
+says 1 'no key matches' cs key openpgp gpg -- -K nobody
+
+say "a key of 2013 loses its SHA-1, and then rpm loses its subkey"
+mkdir old-gnupg
+old_gpg() { gpg --homedir old-gnupg --batch --passphrase '' --faked-system-time 20130304T050607! --cert-digest-algo SHA1 --allow-weak-key-signatures "$@"; }
+must old_gpg --quick-gen-key 'Old <old@example.org>' rsa2048 cert never
+old=$(old_gpg --with-colons --list-keys | awk -F: '$1 == "fpr" { print $10 }')
+must old_gpg --quick-add-key "$old" rsa2048 sign never
+must old_gpg -o old.key --export-secret-keys
+must old_gpg -o old.gpg --export
+gpgconf --homedir old-gnupg --kill gpg-agent
+says 0 'back-signature .* SHA-1' cs key add top --import "old.key#$old" --yes --wait "$limit"
+must cs key add sub --import old.key --yes --wait "$limit"
+says 0 'back-signature .* SHA-1' cs key openpgp expire old.gpg 5y -o half.asc --wait "$limit"
+soon 0 'rpm -e' cs key openpgp expire half.asc 5y --subkey sub -o renewed.asc --wait 0
+lacks said SHA-1
+must gpg --list-packets renewed.asc
+lacks said 'digest algo 2\b'
+must cs sign pom.xml --key sub --as openpgp --wait "$limit"
+must sqv --keyring renewed.asc pom.xml.asc pom.xml
+must cs sign widget.rpm --key sub --as rpm -o by-sub.rpm --wait "$limit"
+must rpm --dbpath "$PWD/rpmdb" --import renewed.asc
+must rpm --dbpath "$PWD/rpmdb" -K by-sub.rpm
+says 0 'key public top --as rpm' cs key openpgp revoke renewed.asc --subkey sub -o revoked.asc --wait "$limit"
+must rpm --dbpath "$PWD/rpmdb" -e --allmatches "$(grep -o 'gpg-pubkey-[0-9a-f]*' said)"
+must cs key public top --as rpm -o for-rpm.asc
+must rpm --dbpath "$PWD/rpmdb" --import for-rpm.asc
+says 1 NOKEY rpm --dbpath "$PWD/rpmdb" -Kv by-sub.rpm
 
 # signs_as SIGNER: the status line says what gpg finds in the signature.
 signs_as() {

@@ -21,7 +21,10 @@ final class GpgArguments {
           "no-armor",
           "textmode",
           "no-textmode",
-          "yes");
+          "yes",
+          "list-secret-keys",
+          "with-colons",
+          "enable-special-filenames");
   private static final Set<String> VALUED =
       Set.of(
           "local-user",
@@ -30,11 +33,14 @@ final class GpgArguments {
           "digest-algo",
           "status-fd",
           "passphrase-fd",
-          "passphrase-file");
+          "passphrase-file",
+          "personal-digest-preferences",
+          "set-filename",
+          "options");
 
   /**
-   * Flags that are accepted and ignored. They concern prompts, messages and local keys, or ask for
-   * what is done anyway.
+   * Flags that are accepted and ignored. They concern prompts, messages, listings, armor headers,
+   * encryption and local keys, or ask for what is done anyway.
    */
   private static final Set<String> IGNORED_FLAGS =
       Set.of(
@@ -58,7 +64,37 @@ final class GpgArguments {
           "no-emit-version",
           "no-comments",
           "utf8-strings",
-          "openpgp");
+          "openpgp",
+          "gnupg",
+          "rfc4880",
+          "no-utf8-strings",
+          "emit-version",
+          "no-version",
+          "no-sk-comments",
+          "enable-progress-filter",
+          "exit-on-status-write-error",
+          "no-autostart",
+          "disable-dirmngr",
+          "no-random-seed-file",
+          "no-sig-cache",
+          "no-mdc-warning",
+          "no-auto-key-locate",
+          "no-auto-key-retrieve",
+          "always-trust",
+          "no-encrypt-to",
+          "no-force-v3-sigs",
+          "no-ask-sig-expire",
+          "no-show-photos",
+          "require-cross-certification",
+          "allow-weak-key-signatures",
+          "expert",
+          "fixed-list-mode",
+          "fingerprint",
+          "with-fingerprint",
+          "with-subkey-fingerprint",
+          "with-subkey-fingerprints",
+          "with-keygrip",
+          "with-secret");
 
   private static final Set<String> IGNORED_VALUED =
       Set.of(
@@ -70,9 +106,40 @@ final class GpgArguments {
           "trust-model",
           "list-options",
           "keyid-format",
-          "weak-digest");
+          "weak-digest",
+          "primary-keyring",
+          "trustdb-name",
+          "agent-program",
+          "keyserver",
+          "keyserver-options",
+          "verify-options",
+          "comment",
+          "charset",
+          "display-charset",
+          "display",
+          "ttyname",
+          "ttytype",
+          "xauthority",
+          "lc-ctype",
+          "lc-messages",
+          "logger-fd",
+          "command-fd",
+          "request-origin",
+          "passphrase-repeat",
+          "input-size-hint",
+          "cert-digest-algo",
+          "s2k-digest-algo",
+          "cipher-algo",
+          "compress-algo",
+          "compress-level",
+          "personal-cipher-preferences",
+          "personal-compress-preferences");
   private static final Map<String, String> SPELLINGS =
       Map.of(
+          "list-secret-key",
+          "list-secret-keys",
+          "no-armour",
+          "no-armor",
           "armour",
           "armor",
           "clear-sign",
@@ -83,6 +150,10 @@ final class GpgArguments {
           "detach-sign");
   private static final Map<Character, String> LETTERS =
       Map.of(
+          'K',
+          "list-secret-keys",
+          'z',
+          "compress-level",
           's',
           "sign",
           'b',
@@ -132,7 +203,7 @@ final class GpgArguments {
       if (name == null) {
         throw unsupported("-" + word.charAt(i));
       }
-      if (VALUED.contains(name)) {
+      if (takesValue(name)) {
         take(name, Optional.of(word.substring(i + 1)).filter(value -> !value.isEmpty()));
         return;
       }
@@ -140,12 +211,20 @@ final class GpgArguments {
     }
   }
 
+  private static boolean takesValue(String name) {
+    return VALUED.contains(name) || IGNORED_VALUED.contains(name);
+  }
+
   private void take(String name, Optional<String> attached) {
-    if (VALUED.contains(name) || IGNORED_VALUED.contains(name)) {
+    if (takesValue(name)) {
       String value =
           attached
               .or(() -> Optional.ofNullable(rest.poll()))
               .orElseThrow(() -> refusal("--" + name + " needs a value"));
+      // A file of options could name another key, or change what the signature says.
+      if (name.equals("options") && !value.equals("/dev/null")) {
+        throw unsupported("--options");
+      }
       String earlier = options.put(name, value);
       if (name.equals("local-user") && earlier != null && !earlier.equals(value)) {
         throw refusal("one call signs with one key: give --local-user once");
@@ -165,6 +244,11 @@ final class GpgArguments {
 
   Optional<String> value(String name) {
     return Optional.ofNullable(options.get(name));
+  }
+
+  /** Returns the path for a file's name. GPGME names an open descriptor as {@code -&NUMBER}. */
+  String path(String name) {
+    return has("enable-special-filenames") ? name.replaceFirst("^-&([0-9]+)$", "/dev/fd/$1") : name;
   }
 
   List<String> operands() {

@@ -2,7 +2,6 @@ package io.countersign.admin.internal.gpg;
 
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.client.FileFormat;
-import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.util.List;
@@ -16,6 +15,7 @@ import java.util.Set;
  *
  * @param hash as gpg names it, if the tool chose one
  * @param signer a key's name, fingerprint, key id or user ID
+ * @param inputName the name of piped input, if the tool gives one
  * @param overwrite true if an existing output may be replaced
  * @param status the file descriptor for status lines
  */
@@ -24,6 +24,7 @@ public record GpgCall(
     Optional<String> hash,
     Optional<String> signer,
     DocumentSource input,
+    Optional<String> inputName,
     String output,
     boolean overwrite,
     Optional<Integer> status) {
@@ -49,7 +50,8 @@ public record GpgCall(
         clear || !given.has("textmode"),
         "a ring makes no detached signature in text mode: leave out --textmode");
     require(given.operands().size() <= 1, "one call signs one file: name it after all options");
-    DocumentSource input = new DocumentSource(given.operands().stream().findFirst().orElse("-"));
+    DocumentSource input =
+        new DocumentSource(given.path(given.operands().stream().findFirst().orElse("-")));
     // A passphrase that precedes the data on standard input would be signed, and shown to
     // approvers.
     boolean pipedSecret =
@@ -63,7 +65,7 @@ public record GpgCall(
         "a ring needs no passphrase: do not send one before the data on standard input");
     Optional<String> hash =
         given.value("digest-algo").map(name -> name.toUpperCase(Locale.ROOT).replace("-", ""));
-    SignatureAlgorithm algorithm = HASHES.get(hash.orElse("SHA256"));
+    SignatureAlgorithm algorithm = HASHES.get(hash.orElseGet(() -> preferredHash(given)));
     if (algorithm == null) {
       throw GpgArguments.refusal(
           "a ring does not sign that hash: give --digest-algo SHA256, SHA384 or SHA512");
@@ -80,16 +82,23 @@ public record GpgCall(
         hash,
         given.value("local-user").or(() -> given.value("default-key")),
         input,
+        given.value("set-filename"),
         given.has("output")
-            ? given.value("output").orElseThrow()
+            ? given.path(given.value("output").orElseThrow())
             : input.defaultOutput(name -> name + (binary ? ".sig" : ".asc")),
         given.has("yes"),
         status.map(Integer::valueOf));
   }
 
+  /** Returns SHA256, the default, unless the tool's preferences list only longer hashes. */
+  private static String preferredHash(GpgArguments given) {
+    String listed = given.value("personal-digest-preferences").orElse("").toUpperCase(Locale.ROOT);
+    return HASHES.keySet().stream().sorted().filter(listed::contains).findFirst().orElse("SHA256");
+  }
+
   /** Returns the signer, if that can be the name of a ring's key. */
   public Optional<String> keyName() {
-    return signer.filter(one -> Name.isValid(one) && !GpgKey.isKeyId(one));
+    return signer.filter(GpgKey::isName);
   }
 
   boolean isClear() {

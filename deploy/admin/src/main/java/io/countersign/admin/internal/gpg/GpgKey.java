@@ -3,6 +3,7 @@ package io.countersign.admin.internal.gpg;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.client.internal.openpgp.OpenPgpKey;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
@@ -55,6 +56,11 @@ record GpgKey(
                                     : Optional.of("is not for signing"))));
   }
 
+  /** Returns true if the text can be the name of a ring's key. */
+  static boolean isName(String wanted) {
+    return Name.isValid(wanted) && !isKeyId(wanted);
+  }
+
   static boolean isKeyId(String wanted) {
     return KEY_ID.matcher(wanted.replace(" ", "")).matches();
   }
@@ -83,7 +89,7 @@ record GpgKey(
         .orElse(named.get(0));
   }
 
-  private boolean isCalled(String wanted) {
+  boolean isCalled(String wanted) {
     Matcher id = KEY_ID.matcher(wanted.replace(" ", ""));
     if (id.matches()) {
       String digits = id.group(1).toUpperCase(Locale.ROOT);

@@ -6,23 +6,18 @@ import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.admin.internal.sign.JobSigning;
-import io.countersign.client.FormatException;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.openpgp.KeyCertificates;
-import io.countersign.protocol.evidence.Purposes;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.key.KeyType;
-import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import io.countersign.protocol.internal.text.Printable;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -64,7 +59,7 @@ public final class GpgSigning {
       throws IOException, InterruptedException {
     GpgKey key;
     try {
-      key = choose(fixed);
+      key = new GpgKeyring(session, fixed).choose(call.signer());
       if (key.unusable().isPresent()) {
         throw GpgArguments.refusal(
             "key %s %s: name another, or see countersign key openpgp --help"
@@ -75,6 +70,9 @@ public final class GpgSigning {
       throw e;
     }
     status.accept("KEY_CONSIDERED " + key.primary() + " 0");
+    certificates
+        .warning(key.name(), call.format().name(), Instant.now())
+        .ifPresent(session.listener()::progress);
     SigningKey identity = certificates.identity(key.name());
     boolean rsa = KeyType.of(identity.publicKey()).signsDigest();
     if (!rsa && !call.hash().orElse("SHA512").equals("SHA512")) {
@@ -85,7 +83,8 @@ public final class GpgSigning {
     Integer hash = HASH_IDS.get(rsa ? call.format().algorithm().hashAlgorithm() : "SHA-512");
     try (InputFile input = InputFile.of(call.input())) {
       if (!call.input().hasName()) {
-        input.renameCopy(GitObjects.name(input.path()).orElse(call.input().name()));
+        input.renameCopy(
+            PipedNames.of(input.path(), call.inputName(), Path.of("")).orElse(call.input().name()));
       }
       FormatSigning signing =
           new FormatSigning(call.format(), identity, input.path(), Instant.now());
@@ -103,43 +102,6 @@ public final class GpgSigning {
       return new JobSigning(session, options, wait, /* orCancel= */ true)
           .run(key.name(), Optional.empty(), job);
     }
-  }
-
-  private GpgKey choose(Optional<String> fixed) throws IOException, InterruptedException {
-    String wanted = call.signer().or(() -> fixed).orElseGet(session::defaultKey);
-    if (session.ring().key(wanted).isPresent()) {
-      if (!fixed.orElse(wanted).equals(wanted)) {
-        throw GpgArguments.refusal(
-            "the tool names key %s, and --key names %s: make them agree"
-                .formatted(wanted, fixed.orElseThrow()));
-      }
-      return describe(wanted);
-    }
-    if (fixed.isPresent()) {
-      GpgKey key = describe(fixed.get());
-      return GpgKey.isKeyId(wanted) ? GpgKey.choose(List.of(key), wanted) : key;
-    }
-    List<GpgKey> keys = new ArrayList<>();
-    for (Ring.KeySet key : session.ring().keys()) {
-      if (!key.deleted()
-          && key.record().purposes().contains(Purposes.DOCUMENT)
-          && RequesterRights.hasKey(
-              session.ring().policy(), session.access().requester(), key.name())) {
-        try {
-          keys.add(describe(key.name()));
-        } catch (FormatException e) {
-          session.listener().progress("key " + key.name() + " is left out: " + e.getMessage());
-        }
-      }
-    }
-    return GpgKey.choose(keys, wanted);
-  }
-
-  private GpgKey describe(String name) throws IOException, InterruptedException {
-    return GpgKey.of(
-        certificates.identity(session.signingKey(name).name()),
-        certificates.get(name),
-        Instant.now());
   }
 
   private record Job(FormatSigning signing, OutputFile output, Consumer<Instant> written)

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.AdminException;
+import io.countersign.client.internal.LocalSigner;
+import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.client.internal.openpgp.OpenPgpKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -98,15 +101,71 @@ class GpgCallTest {
   @Test
   void namesGitObjects(@TempDir Path folder) throws IOException {
     Path file = folder.resolve("data");
-    assertThat(
-            GitObjects.name(Files.writeString(file, "object " + A + "\ntype commit\ntag app/v1\n")))
+    assertThat(name(Files.writeString(file, "object " + A + "\ntype commit\ntag app/v1\n")))
         .contains("git tag app_v1 of " + A);
-    assertThat(
-            GitObjects.name(Files.writeString(file, "tree " + A + "\nauthor a\n\nFix it\n\nWhy\n")))
+    assertThat(name(Files.writeString(file, "tree " + A + "\nauthor a\n\nFix it\n\nWhy\n")))
         .contains("git commit Fix it");
-    assertThat(
-            GitObjects.name(Files.writeString(file, "tree " + A + "\nauthor a\n\n" + B.repeat(3))))
+    assertThat(name(Files.writeString(file, "tree " + A + "\nauthor a\n\n" + B.repeat(3))))
         .contains("git commit " + B + B + "...");
-    assertThat(GitObjects.name(Files.writeString(file, "tree of life\n"))).isEmpty();
+    assertThat(name(Files.writeString(file, "tree of life\n"))).isEmpty();
+  }
+
+  private static Optional<String> name(Path data) throws IOException {
+    return PipedNames.of(data, Optional.empty(), data.resolveSibling(""));
+  }
+
+  @Test
+  void namesWhatOtherToolsPipe(@TempDir Path folder) throws IOException {
+    Path file = folder.resolve("data");
+    assertThat(name(Files.writeString(file, "Codename: stable\nArchitectures: all\n")))
+        .contains("Release of stable");
+    assertThat(PipedNames.of(file, Optional.of("../a"), folder)).contains(".._a");
+    assertThat(PipedNames.of(file, Optional.of(".."), folder)).contains("Release of stable");
+
+    Path libs = Files.createDirectories(folder.resolve("build/libs"));
+    Files.writeString(libs.resolve("a.jar"), "one");
+    Files.writeString(libs.resolve("b.jar"), "two");
+    Files.writeString(libs.resolve("c.jar"), "two");
+    assertThat(name(Files.writeString(file, "one"))).contains("a.jar");
+    assertThat(name(Files.writeString(file, "two"))).contains("b.jar or c.jar");
+    assertThat(name(Files.writeString(file, "six"))).isEmpty();
+    Path publication = Files.createDirectories(folder.resolve("build/publications/lib"));
+    Files.writeString(file, "<artifactId>lib</artifactId>\n  <version>1.0</version>");
+    Files.copy(file, publication.resolve("pom-default.xml"));
+    assertThat(name(file)).contains("lib-1.0.pom");
+  }
+
+  @Test
+  void takesWhatToolsAddByThemselves() throws IOException {
+    String dpkg =
+        "--weak-digest SHA1 --utf8-strings --textmode --openpgp --clearsign --personal-digest-preferences ";
+    assertThat(call(dpkg + "SHA512,SHA256").format().algorithm().digestLength()).isEqualTo(32);
+    assertThat(call(dpkg + "SHA1,SHA512").format().algorithm().digestLength()).isEqualTo(64);
+    GpgCall gpgme =
+        call(
+            "--enable-special-filenames --no-sk-comments --lc-ctype C --charset utf8 --enable-progress-filter --exit-on-status-write-error --logger-fd 11 --sign --detach -- -&12");
+    assertThat(gpgme.input().argument()).isEqualTo("/dev/fd/12");
+    assertThat(gpgme.output()).isEqualTo("-");
+    assertThat(call("-bz0 --options /dev/null -- -&12").output()).isEqualTo("-&12.sig");
+    assertThatThrownBy(() -> call("-b --options gpg.conf")).hasMessageContaining("--options");
+  }
+
+  @Test
+  void listsAKeyInTheFieldsOfGpg() throws IOException {
+    assertThat(GpgListing.of(List.of("-b"))).isEmpty();
+    GpgListing listing = GpgListing.of(List.of("--with-colons", "-K", "--", "main")).orElseThrow();
+    OpenPgpKey bare = OpenPgpKey.of(LocalSigner.MAIN.key());
+    String own = bare.fingerprint();
+    GpgKey held =
+        new GpgKey("main", own, own, bare.created(), List.of("a:b\nsec"), Optional.empty());
+    assertThat(
+            listing.lines(
+                OpenPgpCertificate.readAll(bare.packet().getEncoded()).get(0),
+                List.of(held),
+                bare.created()))
+        .containsExactly(
+            "sec:u:2048:1:" + own.substring(24) + ":1704067200::::::sS:::+:",
+            "fpr:::::::::" + own + ":",
+            "uid:u::::::::a\\x3ab\\x0asec:");
   }
 }

@@ -1,6 +1,11 @@
 package io.countersign.client.internal.rpm;
 
 import io.countersign.client.FormatException;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
@@ -34,6 +39,20 @@ public record RpmHeader(
     }
   }
 
+  /** Returns the header with which a file begins. rpmsign may send the payload after it. */
+  public static Optional<RpmHeader> atStartOf(Path file) throws IOException {
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
+      in.mark(TagTable.ROW);
+      long length = TagTable.length(in.readNBytes(TagTable.ROW));
+      in.reset();
+      return length > RpmPackage.MOST_HEADER_MIB * 1024L * 1024
+          ? Optional.empty()
+          : of(in.readNBytes((int) length));
+    } catch (FormatException somethingElse) {
+      return Optional.empty();
+    }
+  }
+
   static RpmHeader parse(byte[] bytes) {
     TagTable tags = new TagTable(bytes, REGION);
     String epoch = tags.number(EPOCH).map(number -> number + ":").orElse("");
@@ -57,6 +76,11 @@ public record RpmHeader(
   /** Returns the parameters that a request's subject states of the package. */
   public Map<String, String> facts() {
     return Map.of("package", name, "version", version, "architecture", architecture);
+  }
+
+  /** Returns the name that rpmbuild gives the package's file, which has no epoch. */
+  public String fileName() {
+    return name + "-" + version.substring(version.indexOf(':') + 1) + "." + architecture + ".rpm";
   }
 
   /** Returns the package's full name, as dnf prints it. */

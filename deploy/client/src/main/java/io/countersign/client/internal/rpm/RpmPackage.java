@@ -35,7 +35,7 @@ public final class RpmPackage {
   private static final int LEAD_VERSION = 4;
   private static final int LEAD_SIGNATURE_TYPE = 78;
   private static final int SIGNATURES_IN_HEADER = 5;
-  private static final int MOST_HEADER_MIB = 64;
+  static final int MOST_HEADER_MIB = 64;
   private static final int MOST_SIGNATURES_MIB = 32;
 
   // Tags of the signature header.

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.openpgp;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.gpg.GpgCall;
+import io.countersign.admin.internal.gpg.GpgListing;
 import io.countersign.admin.internal.gpg.GpgSigning;
 import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.Session;
@@ -25,6 +26,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -66,6 +68,10 @@ final class GpgCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     options.defaultToOnlyRing();
+    Optional<GpgListing> listing = GpgListing.of(arguments);
+    if (listing.isPresent()) {
+      return list(listing.get());
+    }
     GpgCall call = GpgCall.of(arguments);
     Optional<OutputFile> descriptor =
         call.status()
@@ -92,6 +98,25 @@ final class GpgCommand implements Callable<Integer> {
     }
   }
 
+  private int list(GpgListing listing) throws IOException, InterruptedException {
+    try (SigningSession session = open(listing.keyName(), request.signing())) {
+      List<String> lines = listing.run(session, key);
+      if (options.json()) {
+        Console.json(Map.of("exit", 0, "lines", lines));
+      } else {
+        lines.forEach(Console::print);
+      }
+    }
+    return ExitCode.DONE.code();
+  }
+
+  private SigningSession open(Optional<String> named, SigningOptions signing)
+      throws IOException, InterruptedException {
+    return oidc.isGiven()
+        ? oidc.open(key.or(() -> named).orElse(SigningSession.MAIN_KEY), signing)
+        : Session.current(options.existing(), Console::say);
+  }
+
   private int sign(GpgCall call, Consumer<String> status) throws IOException, InterruptedException {
     List<Path> inputs =
         CommandInputs.of(
@@ -104,10 +129,7 @@ final class GpgCommand implements Callable<Integer> {
       throw new CommandFailure(ExitCode.LOCAL, call.output() + " exists: remove it, or give --yes");
     }
     SigningOptions signing = request.signing();
-    try (SigningSession session =
-        oidc.isGiven()
-            ? oidc.open(key.or(call::keyName).orElse(SigningSession.MAIN_KEY), signing)
-            : Session.current(options.existing(), Console::say)) {
+    try (SigningSession session = open(call.keyName(), signing)) {
       Reply reply =
           new GpgSigning(session, call, status).run(key, signing, request.waitTime(), target);
       if (options.json()) {
