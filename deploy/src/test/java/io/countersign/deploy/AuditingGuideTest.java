@@ -46,6 +46,7 @@ class AuditingGuideTest {
           "Dealer",
           "SafePrimes",
           "ImportedKey",
+          "Ed25519Secret",
           "ShareVault",
           "VaultKey");
 

@@ -1,6 +1,7 @@
 package io.countersign.deploy.fuzz;
 
 import io.countersign.client.FormatException;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.ed25519.NonceCommitment;
@@ -12,6 +13,8 @@ import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
+import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
@@ -79,7 +82,7 @@ final class EdwardsFiles {
         "minisign-key",
         Part.text(
                 text -> Part.accepted(MinisignFormat.readKey(text).isPresent()),
-                MinisignFormat.keyFile(KEY))
+                MinisignFormat.keyFile(new SigningKey("main", KEY, List.of(), Instant.EPOCH)))
             .refusing(IllegalArgumentException.class),
         "minisign",
         Part.file(

@@ -11,10 +11,11 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/** Fuzzes private key files: a node's own keys, and RSA keys imported in a ceremony. */
+/** Fuzzes private key files: a node's own keys, and keys imported in a ceremony. */
 final class KeyFiles implements Entry {
   private final Path file = ScratchFile.make("key.pem");
   private final byte[] own = P256Keys.generate().pkcs8Pem();
@@ -38,7 +39,21 @@ final class KeyFiles implements Entry {
           "-----BEGIN PRIVATE KEY-----\n"
               + Base64.getMimeEncoder().encodeToString(der)
               + "\n-----END PRIVATE KEY-----\n";
-      return List.of(good, der, der, der, Scene.utf8(pem), Scene.utf8(pem), own, own);
+      byte[] ed25519 =
+          HexFormat.of().parseHex("302e020100300506032b657004220420" + "07".repeat(32));
+      String minisign =
+          "untrusted comment: insecure\nRWQAAEIyAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAF3TFpRJvGcdUJFyjEXRQehIVajW3c86v2FcuI4pnGua6WOCKPxcQkSRGzD7Wj4apvIH5pZTk2AeB4UXPcMckd8Nd+3yHJJUCAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=\n";
+      return List.of(
+          good,
+          ed25519,
+          Scene.utf8(minisign),
+          der,
+          der,
+          der,
+          Scene.utf8(pem),
+          Scene.utf8(pem),
+          own,
+          own);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(e);
     }

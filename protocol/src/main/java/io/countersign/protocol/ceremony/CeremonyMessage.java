@@ -1,9 +1,12 @@
 package io.countersign.protocol.ceremony;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.PublicRecordEntry;
+import io.countersign.protocol.evidence.internal.form.MayLack;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The messages of a ceremony. Each is the payload of a compact JWS, signed with ES256 by the
@@ -181,8 +184,18 @@ public sealed interface CeremonyMessage
    * @param families its public data, in the order of {@link
    *     io.countersign.protocol.thresholdrsa.Family}
    * @param shares an encrypted {@link SharePacket} for each of the key's devices, by index
+   * @param minisignId as in {@link io.countersign.protocol.evidence.KeyRecord}
    */
-  record DealtKey(String name, List<PublicRecordEntry> families, List<SealedOctets> shares) {
+  @MayLack("minisignId")
+  record DealtKey(
+      String name,
+      List<PublicRecordEntry> families,
+      List<SealedOctets> shares,
+      @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String minisignId) {
+    public DealtKey(String name, List<PublicRecordEntry> families, List<SealedOctets> shares) {
+      this(name, families, shares, null);
+    }
+
     public DealtKey {
       families = List.copyOf(families);
       shares = List.copyOf(shares);

@@ -148,6 +148,10 @@ public final class Deal {
           "key " + key.name() + " has the modulus of another");
       records.put(key.name(), families);
       this.dealt.put(key.name(), given);
+      if (given.minisignId() != null) {
+        // The metadata checks the id, and a failure here names the lead.
+        KeyRecord unused = keyRecord(key);
+      }
     }
   }
 
@@ -241,7 +245,8 @@ public final class Deal {
         devices,
         key.quorums(),
         key.digestOnly(),
-        key.existed());
+        key.existed(),
+        given(key.name()).minisignId());
   }
 
   /**

@@ -273,6 +273,7 @@ public record Plan(
     check.agents();
     check.keys(keys);
     check.adminKey(v, keys);
+    check.imports(v, keys);
     check.guard(guard);
     check.manufacturers(manufacturers, issued);
     check.access(v, keys);

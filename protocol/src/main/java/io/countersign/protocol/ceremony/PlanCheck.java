@@ -281,6 +281,19 @@ final class PlanCheck {
     }
   }
 
+  /**
+   * Checks the imports of a new ring. The plan of further keys does not have the ring's version.
+   */
+  void imports(int v, List<PlanKey> keys) {
+    int records = ChosenVersion.ofPlan(v).map(ChosenVersion::records).orElse(RingRecord.VERSION);
+    require(
+        !isNewRing
+            || keys.stream()
+                .filter(PlanKey::existed)
+                .allMatch(key -> key.type().isImportableIn(records)),
+        "an imported Ed25519 key needs records of version 6: write version = 5 in the ring file");
+  }
+
   void access(int v, List<PlanKey> keys) {
     require(
         !FileLimits.areIn(access.policy())

@@ -124,7 +124,7 @@ public record PlanKey(
         devices,
         quorums,
         digestOnly,
-        lead,
+        type().hasDealer() ? lead : "",
         Existing.NONE);
   }
 
@@ -140,9 +140,9 @@ public record PlanKey(
     return new Threshold(threshold, devices.size());
   }
 
-  /** Returns false for an Ed25519 key, which its devices generate together. */
+  /** Returns false for a new Ed25519 key, which its devices generate together. */
   public boolean hasDealer() {
-    return type().hasDealer();
+    return type().hasDealer() || existed();
   }
 
   KeyType type() {

@@ -51,15 +51,13 @@ final class PlanKeyCheck {
       problems.accept(named + e.getMessage());
     }
     require(
-        key.hasDealer()
-            || (key.bits() == KeyType.ED25519_BITS && !key.existed() && key.lead().isEmpty()),
-        named
-            + "an Ed25519 key takes no bits, import or lead: its devices generate it together"
-            + (key.existed()
-                ? ". To move an SSH CA, let them generate one, and have servers trust both keys until the earlier certificates expire"
-                : ""));
+        key.type() == KeyType.RSA || key.bits() == KeyType.ED25519_BITS,
+        named + "an Ed25519 key takes no bits");
     require(
-        !key.hasDealer() || BITS.contains(key.bits()),
+        key.hasDealer() || key.lead().isEmpty(),
+        named + "a new Ed25519 key takes no lead: its devices generate it together");
+    require(
+        key.type() != KeyType.RSA || BITS.contains(key.bits()),
         named + key.bits() + " bits, want one of 2048, 3072, 4096");
     require(!key.algorithms().isEmpty(), named + "no signing mode");
     existing(named, key);

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -92,11 +93,11 @@ public final class TranscriptCheck {
   }
 
   private static String dealt(PlanKey key) {
-    return "%s (%s, RSA-%d%s)"
+    return "%s (%s, %s%s)"
         .formatted(
             key.name(),
             key.tOfN(),
-            key.bits(),
+            KeyType.describe(key.bits()),
             key.existed()
                 ? ", which existed whole before: anyone who kept a copy can sign without the ring"
                 : "");

@@ -1,5 +1,7 @@
 package io.countersign.protocol.evidence;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.countersign.protocol.evidence.internal.form.MayLack;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.text.Printable;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The signed metadata of one key: its purposes, threshold, devices and quorums. Every session id
@@ -36,7 +39,10 @@ import java.util.stream.Collectors;
  *     alone; otherwise it signs only content that its devices inspect
  * @param imported true if the key existed before it was split, so that anyone with a copy can sign
  *     without the ring and without a trace
+ * @param minisignId the key id of a key from minisign, which chooses it at random: 16 upper-case
+ *     hex digits. Null for any other key
  */
+@MayLack("minisignId")
 @ReadsUpTo(KeyRecord.LATEST_VERSION)
 public record KeyRecord(
     int v,
@@ -49,7 +55,8 @@ public record KeyRecord(
     List<Device> devices,
     Map<String, Integer> quorums,
     boolean digestOnly,
-    boolean imported) {
+    boolean imported,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String minisignId) {
   public static final String TYPE = "countersign-key+jws";
   public static final int VERSION = 1;
   static final int LATEST_VERSION = 4;
@@ -107,8 +114,9 @@ public record KeyRecord(
     checkModes(families.keySet(), algorithms, version > 1);
     type.objection(Purposes.ofField(purpose), algorithms).ifPresent(why -> check(false, why));
     check(
-        type.hasDealer() || (families.size() == 1 && !imported),
-        "an Ed25519 key has one family, and is never imported");
+        minisignId == null
+            || (imported && type == KeyType.ED25519 && minisignId.matches("[0-9A-F]{16}")),
+        "a minisign key id has 16 hex digits, and belongs to an imported Ed25519 key");
     check(
         imported || !families.containsKey(Family.PLAIN.label()),
         "family plain is for imported keys alone");
@@ -117,6 +125,34 @@ public record KeyRecord(
             || (!imported
                 && !algorithms.getOrDefault(SigningMode.PARALLEL.label(), List.of()).isEmpty()),
         "a key of purpose unwrap is never imported, and needs mode parallel");
+  }
+
+  /** Creates the metadata of a key that does not come from minisign. */
+  public KeyRecord(
+      int v,
+      String name,
+      int version,
+      String purpose,
+      int threshold,
+      Map<String, String> families,
+      Map<String, List<String>> algorithms,
+      List<Device> devices,
+      Map<String, Integer> quorums,
+      boolean digestOnly,
+      boolean imported) {
+    this(
+        v,
+        name,
+        version,
+        purpose,
+        threshold,
+        families,
+        algorithms,
+        devices,
+        quorums,
+        digestOnly,
+        imported,
+        null);
   }
 
   public Purposes purposes() {

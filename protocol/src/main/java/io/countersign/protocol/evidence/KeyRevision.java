@@ -51,7 +51,8 @@ public final class KeyRevision {
             last.devices(),
             last.quorums(),
             digestOnly && purposes.contains(Purposes.DOCUMENT),
-            last.imported()));
+            last.imported(),
+            last.minisignId()));
   }
 
   /**

@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.internal.custody.ContinuityKeys;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.form.Memo;
 import io.countersign.protocol.evidence.internal.key.AdminKey;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.CardRequests;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -121,6 +122,15 @@ final class KeySets {
       }
     }
     return sets.checked(allStay ? changed::contains : agent -> true);
+  }
+
+  /** Rejects an imported key that the readers of this record version would refuse. */
+  static void checkImports(Collection<KeySet> keys, int version) {
+    for (KeySet key : keys) {
+      check(
+          !key.record().imported() || KeyType.of(key).isImportableIn(version),
+          KeyType.IMPORT_NEEDS_UPGRADE);
+    }
   }
 
   private void addReshared(Ring before, String name, RingRecord next, RingRecord.KeyEntry entry) {

@@ -115,6 +115,7 @@ final class RingView {
         Math.max(
             Math.max(version, keyFormatVersion(newKeys(before))),
             before.map(last -> last.formatVersion).orElse(version));
+    KeySets.checkImports(keys.values(), formatVersion);
     Map<String, EnrolledCard> enrolled = before.map(last -> last.enrolments).orElse(Map.of());
     this.enrolments = EnrolledCard.of(policy, enrolled, approvers);
     for (String name : approvers) {

@@ -1,5 +1,6 @@
 package io.countersign.protocol.thresholdrsa;
 
+import io.countersign.protocol.internal.ed25519.Scalars;
 import java.math.BigInteger;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -12,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The trusted dealer: splits an RSA private key into shares and computes their public verification
- * data. It runs once per key, on the lead device.
+ * The trusted dealer: splits an RSA key, or an imported Ed25519 key, into shares and computes their
+ * public verification data. It runs once per key, on the lead device.
  *
  * <p>Secrets: p, q, lambda, d and all shares. BigIntegers cannot be wiped, so the dealing process
  * must exit afterwards. Timing: arithmetic modulo lambda is not constant-time; exponentiation with
@@ -70,7 +71,30 @@ public final class Dealer {
           "its primes allow " + key.families() + ", got " + families);
     }
     key.take();
-    return deal(key.p(), key.q(), threshold, families);
+    return key.ed25519()
+        .map(secret -> deal(secret, threshold))
+        .orElseGet(() -> deal(key.p(), key.q(), threshold, families));
+  }
+
+  /** Splits the scalar with a polynomial (RFC 9591, appendix C). */
+  private Dealing deal(Ed25519Secret key, Threshold threshold) {
+    List<byte[]> parts =
+        Sharing.split(Family.FROST, key.scalar(), Scalars.ORDER, threshold, random).stream()
+            .map(part -> BigEndian.encode(part, Scalars.BYTES))
+            .toList();
+    try {
+      List<BigInteger> publicShares = new ArrayList<>();
+      for (byte[] part : parts) {
+        try (SecretInteger share = engine.load(part, Scalars.BITS)) {
+          publicShares.add(SecretScalars.of(share).timesBase().number());
+        }
+      }
+      PublicRecord record = FrostRecords.of(threshold, 0, key.publicKey(), publicShares);
+      return new Dealing(
+          Map.of(Family.FROST, record), Map.of(Family.FROST, devices(record, List.of(parts))));
+    } finally {
+      parts.forEach(part -> Arrays.fill(part, (byte) 0));
+    }
   }
 
   private Dealing deal(BigInteger p, BigInteger q, Threshold threshold, Set<Family> families) {

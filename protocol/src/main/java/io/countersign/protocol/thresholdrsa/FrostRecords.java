@@ -19,10 +19,14 @@ final class FrostRecords {
   static PublicRecord of(Threshold threshold, int epoch, PolynomialCommitment polynomial) {
     List<BigInteger> shares =
         IntStream.rangeClosed(1, threshold.n()).mapToObj(i -> polynomial.at(i).number()).toList();
+    return of(threshold, epoch, polynomial.constant(), shares);
+  }
+
+  static PublicRecord of(Threshold threshold, int epoch, Point key, List<BigInteger> shares) {
     PublicRecord record =
         new PublicRecord(
             Family.FROST,
-            polynomial.constant().number(),
+            key.number(),
             0,
             threshold,
             epoch,

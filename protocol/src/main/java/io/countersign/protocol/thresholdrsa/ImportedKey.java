@@ -1,16 +1,20 @@
 package io.countersign.protocol.thresholdrsa;
 
+import io.countersign.protocol.internal.ed25519.Scalars;
 import java.math.BigInteger;
 import java.security.spec.RSAPrivateCrtKeySpec;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * An existing RSA private key whose numbers have been checked for consistency. It exists only in
- * the dealing process and can be dealt once. Copies that others hold remain able to sign.
+ * An existing RSA or Ed25519 private key whose numbers have been checked for consistency. It exists
+ * only in the dealing process and can be dealt once. Copies that others hold remain able to sign.
  *
- * <p>Secrets: p and q. BigIntegers cannot be wiped, so the dealing process must exit afterwards.
- * Timing: not constant; the checks run once, on the machine that holds the key file anyway.
+ * <p>Secrets: p and q, or the scalar. BigIntegers cannot be wiped, so the dealing process must exit
+ * afterwards. Timing: not constant; the checks run once, on the machine that holds the key file
+ * anyway.
  */
 public final class ImportedKey {
   /** |p - q| must be longer than half of N's length minus this many bits (FIPS 186-5, A.1.3). */
@@ -19,17 +23,43 @@ public final class ImportedKey {
   private static final int CERTAINTY = 128;
   private static final String OTHER_KEY = "; import another key, or let the ring generate one";
 
-  private final BigInteger p;
-  private final BigInteger q;
+  /** p and q; empty for Ed25519. */
+  private final List<BigInteger> primes;
+
+  private final Optional<Ed25519Secret> ed25519;
+  private final Optional<String> minisignId;
   private final AtomicBoolean dealt = new AtomicBoolean();
 
-  private ImportedKey(BigInteger p, BigInteger q) {
-    this.p = p;
-    this.q = q;
+  private ImportedKey(
+      List<BigInteger> primes, Optional<Ed25519Secret> ed25519, Optional<String> minisignId) {
+    this.primes = primes;
+    this.ed25519 = ed25519;
+    this.minisignId = minisignId;
   }
 
   /**
-   * Validates a key and keeps its primes.
+   * Validates an Ed25519 key and keeps its scalar.
+   *
+   * @param seed the private key of RFC 8032, which the caller wipes
+   * @param publicKey the public key, if the file states one
+   * @param minisignId the key id of a minisign key, in 16 upper-case hex digits
+   * @throws CheckFailed {@code import:form}
+   */
+  public static ImportedKey ofEd25519(
+      byte[] seed, Optional<Octets> publicKey, Optional<String> minisignId) {
+    String damaged = ": the file is damaged, take another copy of it";
+    require(
+        "import:form", seed.length == Scalars.BYTES, "its secret does not have 32 bytes" + damaged);
+    Ed25519Secret secret = Ed25519Secret.of(seed);
+    require(
+        "import:form",
+        publicKey.stream().allMatch(Octets.of(secret.publicKey().encode())::equals),
+        "its secret does not belong to its public key" + damaged);
+    return new ImportedKey(List.of(), Optional.of(secret), minisignId);
+  }
+
+  /**
+   * Validates an RSA key and keeps its primes.
    *
    * @param key the private key; its CRT exponents and coefficient may all three be 0 if unknown
    * @throws CheckFailed for the first check that fails: {@code import:exponent}, {@code
@@ -60,7 +90,7 @@ public final class ImportedKey {
         "import:prime",
         p.isProbablePrime(CERTAINTY) && q.isProbablePrime(CERTAINTY),
         "p or q is not prime" + OTHER_KEY);
-    return new ImportedKey(p, q);
+    return new ImportedKey(List.of(p, q), Optional.empty(), Optional.empty());
   }
 
   private static void checkPrimes(BigInteger n, BigInteger p, BigInteger q) {
@@ -113,20 +143,33 @@ public final class ImportedKey {
         "its CRT parameters do not match its primes: the file is damaged, take another copy of it");
   }
 
-  /** Returns the length of N in bits. */
+  /** Returns the length of N in bits, or 256 for Ed25519. */
   public int modulusBits() {
-    return 2 * p.bitLength();
+    return ed25519.isPresent() ? Scalars.BYTES * Byte.SIZE : 2 * p().bitLength();
+  }
+
+  /** Returns the key id, if the key comes from minisign. */
+  public Optional<String> minisignId() {
+    return minisignId;
+  }
+
+  Optional<Ed25519Secret> ed25519() {
+    return ed25519;
   }
 
   /**
    * Returns the families that the primes allow: only {@code plain} if one of them is 1 modulo 4;
-   * otherwise {@code add}, and also {@code mult} and {@code poly} if both are safe primes.
+   * otherwise {@code add}, and also {@code mult} and {@code poly} if both are safe primes. An
+   * Ed25519 key has {@code frost}.
    */
   public Set<Family> families() {
-    if (!p.testBit(1) || !q.testBit(1)) {
+    if (ed25519.isPresent()) {
+      return Set.of(Family.FROST);
+    }
+    if (!p().testBit(1) || !q().testBit(1)) {
       return Set.of(Family.PLAIN);
     }
-    return isSafe(p) && isSafe(q)
+    return isSafe(p()) && isSafe(q())
         ? Set.of(Family.ADD, Family.MULT, Family.POLY)
         : Set.of(Family.ADD);
   }
@@ -143,11 +186,11 @@ public final class ImportedKey {
   }
 
   BigInteger p() {
-    return p;
+    return primes.get(0);
   }
 
   BigInteger q() {
-    return q;
+    return primes.get(1);
   }
 
   /**

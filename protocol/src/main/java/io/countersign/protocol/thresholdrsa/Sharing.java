@@ -15,14 +15,14 @@ import java.util.List;
 final class Sharing {
   private Sharing() {}
 
-  /** Returns the parts of one row. */
+  /** Returns the parts of one row. For {@code frost}, lambda is the order of the group. */
   static List<BigInteger> split(
       Family family, BigInteger d, BigInteger lambda, Threshold threshold, SecureRandom random) {
     return switch (family) {
       case ADD, PLAIN -> sum(d, lambda, threshold.t(), random);
       case MULT -> product(d, lambda, threshold.t(), random);
       case POLY -> polynomial(d, lambda.shiftRight(1), threshold, random);
-      case FROST -> throw new IllegalArgumentException("frost shares have no dealer");
+      case FROST -> polynomial(d, lambda, threshold, random);
       case POLYZ -> throw new IllegalArgumentException("only a resharing makes polyz shares");
     };
   }
@@ -31,7 +31,7 @@ final class Sharing {
    * Returns {@code f(1), ..., f(n) mod m} for {@code f(X) = d + f_1 X + ... + f_{t-1} X^(t-1)},
    * with the other coefficients uniform in [0, m).
    *
-   * @param m lambda/2, with no prime factor up to n
+   * @param m lambda/2 or that order, with no prime factor up to n
    */
   private static List<BigInteger> polynomial(
       BigInteger d, BigInteger m, Threshold threshold, SecureRandom random) {

@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
 import io.countersign.protocol.thresholdrsa.Family;
@@ -23,6 +24,7 @@ import java.security.spec.RSAPrivateCrtKeySpec;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -79,6 +81,32 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
     return of(like, name, like.purpose(), dealing, Family.PLAIN);
   }
 
+  /** Returns an Ed25519 key as if it came from minisign. */
+  public static FurtherKey ofMinisign(Ring ring, String name, String id) {
+    KeyRecord like = ring.key(TestRing.MAIN).orElseThrow().record();
+    Dealing dealing =
+        new Dealer(Engines.best(), new SecureRandom())
+            .deal(
+                ImportedKey.ofEd25519(new byte[32], Optional.empty(), Optional.of(id)),
+                new Threshold(like.threshold(), like.devices().size()),
+                Set.of(Family.FROST));
+    return new FurtherKey(
+        new KeyRecord(
+            4,
+            name,
+            1,
+            Purposes.DOCUMENT,
+            like.threshold(),
+            Map.of("frost", dealing.record(Family.FROST).keyId().toString()),
+            Map.of("parallel", KeyType.ED25519.algorithmLabels()),
+            like.devices(),
+            like.quorums(),
+            true,
+            true,
+            id),
+        dealing);
+  }
+
   private static FurtherKey of(
       KeyRecord like, String name, String purpose, Dealing dealing, Family family) {
     KeyRecord record =
@@ -98,7 +126,7 @@ public record FurtherKey(KeyRecord record, Dealing dealing) {
   }
 
   public PublicRecord shared() {
-    return dealing.record(record.imported() ? Family.PLAIN : Family.ADD);
+    return dealing.record(Family.fromLabel(record.families().keySet().iterator().next()));
   }
 
   /** Returns the change that adds the key. */

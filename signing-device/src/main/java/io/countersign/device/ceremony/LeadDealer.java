@@ -16,6 +16,8 @@ import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.MixedRandom;
 import io.countersign.protocol.evidence.PublicRecordEntry;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.internal.ed25519.Sodium;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
@@ -34,6 +36,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -104,7 +107,12 @@ final class LeadDealer {
                     planned.tOfN(),
                     EnumSet.copyOf(planned.families()))
                 : dealer.deal(whole, planned.tOfN(), families(planned, whole))) {
-          keys.add(seal(planned, dealing, key));
+          keys.add(
+              seal(
+                  planned,
+                  dealing,
+                  key,
+                  Optional.ofNullable(whole).flatMap(ImportedKey::minisignId)));
         }
       }
       return messages.dealt(keys);
@@ -117,6 +125,16 @@ final class LeadDealer {
       if (planned.existed()) {
         try {
           ImportedKey whole = primes.read(planned.existing());
+          KeyType type = KeyType.ofBits(whole.modulusBits());
+          if (type != KeyType.ofBits(planned.bits())) {
+            throw refused(
+                planned,
+                "it is %s: write 'type = %s' in the plan"
+                    .formatted(KeyType.describe(whole.modulusBits()), type.label()));
+          }
+          if (type.needsSodium() && !Sodium.isUsable()) {
+            throw new IOException(Sodium.MISSING);
+          }
           if (whole.modulusBits() != planned.bits()) {
             throw refused(planned, "it has " + whole.modulusBits() + " bits: say so in the plan");
           }
@@ -200,7 +218,8 @@ final class LeadDealer {
     return HexFormat.of().parseHex(device.hello().ceremonyKey());
   }
 
-  private CeremonyMessage.DealtKey seal(PlanKey key, Dealing dealing, AgreementKey sealing) {
+  private CeremonyMessage.DealtKey seal(
+      PlanKey key, Dealing dealing, AgreementKey sealing, Optional<String> minisignId) {
     List<PublicRecord> records =
         dealing.records().keySet().stream().sorted().map(dealing::record).toList();
     List<SealedOctets> shares = new ArrayList<>();
@@ -208,7 +227,10 @@ final class LeadDealer {
       shares.add(seal(key, index, dealing, records, sealing));
     }
     return new CeremonyMessage.DealtKey(
-        key.name(), records.stream().map(PublicRecordEntry::of).toList(), shares);
+        key.name(),
+        records.stream().map(PublicRecordEntry::of).toList(),
+        shares,
+        minisignId.orElse(null));
   }
 
   private SealedOctets seal(

@@ -16,6 +16,8 @@ import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.engine.ShareSealing;
 import io.countersign.protocol.engine.VaultKey;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.internal.ed25519.Sodium;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.DealtShare;
@@ -67,6 +69,10 @@ final class ShareReceiver {
    * @throws IOException on an I/O error, or if the directory holds other shares
    */
   CeremonyMessage take() throws IOException {
+    if (keys().stream().anyMatch(key -> KeyType.ofBits(key.bits()).needsSodium())
+        && !Sodium.isUsable()) {
+      throw new IOException(Sodium.MISSING);
+    }
     try (Passphrase passphrase = places.openPassphrase()) {
       if (!Files.exists(places.shares())) {
         write(passphrase);

@@ -3,7 +3,7 @@
 // record may change are not repeated here: a threshold of devices applied them before the admin key signed.
 import { base64url, fromHex, hex, sha256 } from './bytes.js';
 import { check } from './errors.js';
-import { readVersioned } from './json.js';
+import { present, readVersioned } from './json.js';
 import { parseJws, publicKey, verifyJws } from './jws.js';
 import { MAX_RECORD, firstState, nextState } from './record.js';
 
@@ -17,7 +17,7 @@ import { MAX_RECORD, firstState, nextState } from './record.js';
  *   families: Record<string, string>, algorithms: Record<string, string[]>,
  *   devices: {index: number, name: string, serial: string, identity: string}[], quorums: Record<string, number>,
  *   digestOnly: boolean, imported: boolean, deleted: boolean, modulus: string, publicExponent: number, bits: number,
- *   sharings: any[]}} Key
+ *   sharings: any[], minisignId?: string}} Key
  * @typedef {{state: State, parties: Party[], agents: Agent[], keys: Key[], admin: PublicKey}} View
  */
 
@@ -31,7 +31,9 @@ const KEY = {
 
 /** @param {KeyEntry} entry @returns {Key} */
 function readKey({ record, families, deleted }) {
-  const key = readVersioned('key-record', parseJws(record, 'key', 256 << 10).payload, { 1: KEY, 2: KEY, 4: KEY });
+  const { payload } = parseJws(record, 'key', 256 << 10);
+  const optional = present('key-record', payload, { minisignId: String });
+  const key = readVersioned('key-record', payload, { 1: KEY, 2: KEY, 4: { ...KEY, ...optional } });
   check(families.length, 'ring-record', `key ${key.name} has no public data`);
   const { modulus, publicExponent } = families[0];
   const bits = 'frost' in key.families ? 256 : BigInt(`0x${modulus}`).toString(2).length;

@@ -7,6 +7,7 @@ import io.countersign.deploy.local.LocalPlan;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.ImportedKey;
@@ -22,8 +23,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Inspects an existing RSA key that a plan imports. A short-lived child process reads the key, so
- * that no memory that held it survives (I1). The lead device reads it again when it deals.
+ * Inspects an existing key that a plan imports. A short-lived child process reads the key, so that
+ * no memory that held it survives (I1). The lead device reads it again when it deals.
  */
 public final class ExistingKey {
   private static final int HEAP = 256;
@@ -33,7 +34,7 @@ public final class ExistingKey {
   /**
    * The public properties of the key.
    *
-   * @param bits modulus length
+   * @param bits modulus length, or 256 for Ed25519
    * @param modes signing modes that the key supports
    * @param openPgp true for a file of OpenPGP, also if it is refused
    * @param identity one for an OpenPGP key
@@ -131,6 +132,13 @@ public final class ExistingKey {
   private static void require(PlanKey key, View seen, Consumer<String> say) {
     List<String> modes =
         accepted(key.existing(), seen).modes().stream().map(SigningMode::label).toList();
+    KeyType type = KeyType.ofBits(seen.bits());
+    if (type != KeyType.ofBits(key.bits())) {
+      throw new IllegalArgumentException(
+          "%s is %s: write 'type = %s' for key %s in the plan"
+              .formatted(
+                  key.existing().file(), KeyType.describe(seen.bits()), type.label(), key.name()));
+    }
     if (key.bits() != seen.bits() || !modes.containsAll(key.algorithms().keySet())) {
       throw new IllegalArgumentException(
           "%s has %d bits and can sign in modes %s: change key %s in the plan to match"

@@ -76,7 +76,9 @@ public final class FurtherKeysReader {
     if (!name.equals(ring.name())) {
       problems.add("ring: the file is not for ring " + ring.name());
     }
-    keys.stream().filter(key -> key.name().equals(RingRecord.SWA)).forEach(this::checkSuccessor);
+    keys.stream()
+        .filter(key -> key.name().equals(RingRecord.SWA) && !key.existed())
+        .forEach(this::checkSuccessor);
     if ((hasSeveralOwners() || hasOutsiders()) && !keyFields.namesAgents()) {
       problems.add(
           "keys: agents is missing: this ring's keys have different approvers, so list"

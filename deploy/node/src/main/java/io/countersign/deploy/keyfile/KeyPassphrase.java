@@ -39,7 +39,9 @@ final class KeyPassphrase {
     }
     List<byte[]> readings = List.of(SecretFile.firstLine(file.get()), upToLineFeed(file.get()));
     try {
-      for (byte[] reading : readings) {
+      // A try can take seconds.
+      int distinct = Arrays.equals(readings.get(0), readings.get(1)) ? 1 : 2;
+      for (byte[] reading : readings.subList(0, distinct)) {
         Optional<T> key = opener.apply(reading);
         if (key.isPresent()) {
           return key.get();

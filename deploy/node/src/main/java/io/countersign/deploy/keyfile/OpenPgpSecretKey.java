@@ -3,10 +3,15 @@ package io.countersign.deploy.keyfile;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
+import io.countersign.protocol.internal.ed25519.Scalars;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
+import io.countersign.protocol.thresholdrsa.ImportedKey;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.security.spec.RSAPrivateCrtKeySpec;
 import java.time.LocalDate;
@@ -17,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.bouncycastle.bcpg.BCPGKey;
+import org.bouncycastle.bcpg.EdSecretBCPGKey;
 import org.bouncycastle.bcpg.PublicKeyPacket;
 import org.bouncycastle.bcpg.RSASecretBCPGKey;
 import org.bouncycastle.bcpg.S2K;
@@ -27,6 +34,7 @@ import org.bouncycastle.openpgp.PGPSecretKey;
 import org.bouncycastle.openpgp.PGPSecretKeyRing;
 import org.bouncycastle.openpgp.operator.bc.BcPBESecretKeyDecryptorBuilder;
 import org.bouncycastle.openpgp.operator.bc.BcPGPDigestCalculatorProvider;
+import org.bouncycastle.util.BigIntegers;
 
 /**
  * One key or subkey of an exported OpenPGP key.
@@ -52,6 +60,14 @@ record OpenPgpSecretKey(
         usable.stream().filter(one -> one.key.signs() || !wanted.isEmpty()).toList();
     if (fitting.size() == 1) {
       return fitting.get(0);
+    }
+    // Release 0.5.0 took the only RSA key, and its commands must take the same one.
+    List<OpenPgpSecretKey> rsa =
+        fitting.stream()
+            .filter(one -> one.key.material().orElseThrow() instanceof RSAPublicKey)
+            .toList();
+    if (rsa.size() == 1) {
+      return rsa.get(0);
     }
     String problem =
         !usable.isEmpty()
@@ -117,8 +133,8 @@ record OpenPgpSecretKey(
               ? "is not for signing"
               : "needs 'gpg --edit-key KEY cross-certify' first");
     }
-    if (key.material().filter(RSAPublicKey.class::isInstance).isEmpty()) {
-      return Optional.of("is not RSA");
+    if (key.material().isEmpty()) {
+      return Optional.of("is not RSA, nor Ed25519 as gpg writes it");
     }
     return secret.isEmpty() ? Optional.of("has its secret elsewhere") : Optional.empty();
   }
@@ -136,12 +152,32 @@ record OpenPgpSecretKey(
             obstacle().orElse(key.signs() ? "signs" : "only certifies"));
   }
 
-  RSAPrivateCrtKeySpec numbers(Optional<Path> passphrase) throws IOException {
-    RSASecretBCPGKey own =
+  ImportedKey open(Optional<Path> passphrase) throws IOException {
+    BCPGKey own =
         secret.orElseThrow().getS2KUsage() == SecretKeyPacket.USAGE_NONE
             ? opened(new byte[0]).orElseThrow(OpenPgpPackets::damaged)
             : KeyPassphrase.open(passphrase, this::opened);
-    RSAPublicKey known = (RSAPublicKey) key.material().orElseThrow();
+    PublicKey known = key.material().orElseThrow();
+    return own instanceof EdSecretBCPGKey edwards
+        ? ed25519(edwards.getX(), known)
+        : ImportedKey.of(numbers((RSASecretBCPGKey) own, (RSAPublicKey) known));
+  }
+
+  /** Returns the key of a seed, which OpenPGP stores as a number without leading zeros. */
+  private static ImportedKey ed25519(BigInteger stored, PublicKey known) {
+    if (stored.bitLength() > Scalars.BYTES * Byte.SIZE) {
+      throw OpenPgpPackets.damaged();
+    }
+    byte[] seed = BigIntegers.asUnsignedByteArray(Scalars.BYTES, stored);
+    try {
+      return ImportedKey.ofEd25519(
+          seed, Optional.of(Octets.of(Ed25519Keys.raw(known))), Optional.empty());
+    } finally {
+      Arrays.fill(seed, (byte) 0);
+    }
+  }
+
+  private static RSAPrivateCrtKeySpec numbers(RSASecretBCPGKey own, RSAPublicKey known) {
     BigInteger none = BigInteger.ZERO;
     return new RSAPrivateCrtKeySpec(
         known.getModulus(),
@@ -154,17 +190,16 @@ record OpenPgpSecretKey(
         none);
   }
 
-  private Optional<RSASecretBCPGKey> opened(byte[] passphrase) {
+  private Optional<BCPGKey> opened(byte[] passphrase) {
     char[] characters = KeyPassphrase.characters(passphrase);
     try {
       return Optional.of(
-          (RSASecretBCPGKey)
-              secret
-                  .orElseThrow()
-                  .extractPrivateKey(
-                      new BcPBESecretKeyDecryptorBuilder(new BcPGPDigestCalculatorProvider())
-                          .build(characters))
-                  .getPrivateKeyDataPacket());
+          secret
+              .orElseThrow()
+              .extractPrivateKey(
+                  new BcPBESecretKeyDecryptorBuilder(new BcPGPDigestCalculatorProvider())
+                      .build(characters))
+              .getPrivateKeyDataPacket());
     } catch (PGPException | RuntimeException wrong) {
       return Optional.empty();
     } catch (OutOfMemoryError argon2) {

@@ -10,7 +10,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
+import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.bouncycastle.crypto.util.OpenSSHPrivateKeyUtil;
+import org.bouncycastle.crypto.util.OpenSSHPublicKeyUtil;
 import org.bouncycastle.crypto.util.PrivateKeyInfoFactory;
 
 /**
@@ -37,34 +40,40 @@ final class OpenSshKey {
     ByteBuffer in = ByteBuffer.wrap(blob).position(MAGIC.length);
     String cipher;
     String type;
+    ByteBuffer publicKey;
     try {
       cipher = SshEncoding.text(in);
       String unusedDerivation = SshEncoding.text(in);
       byte[] unusedSalt = SshEncoding.string(in);
       int unusedCount = in.getInt();
-      type = SshEncoding.text(ByteBuffer.wrap(SshEncoding.string(in)));
+      publicKey = ByteBuffer.wrap(SshEncoding.string(in));
+      type = SshEncoding.text(publicKey);
     } catch (BufferUnderflowException cut) {
       throw PemBlock.damaged();
     }
-    if (!type.equals(SshEncoding.RSA)) {
+    if (!type.equals(SshEncoding.RSA) && !type.equals(SshEncoding.ED25519)) {
       throw new CheckFailed(
           "import:type",
-          "it is a key of type %s, and only RSA keys can be imported: let the ring generate a key with 'countersign key add NAME --type ed25519 --purpose ssh,crl', and have servers trust both until the earlier certificates expire. The file of sshd's TrustedUserCAKeys takes one key on each line"
+          "it is a key of type %s, and only RSA and Ed25519 keys can be imported: let the ring generate a key with 'countersign key add NAME --type ed25519 --purpose ssh,crl', and have servers trust both until the earlier certificates expire. The file of sshd's TrustedUserCAKeys takes one key on each line"
               .formatted(Name.printable(type)));
     }
-    return cipher.equals("none")
-        ? open(blob, new byte[0]).orElseThrow(PemBlock::damaged)
-        : KeyPassphrase.open(passphrase, secret -> open(blob, secret));
+    AsymmetricKeyParameter key =
+        cipher.equals("none")
+            ? open(blob, new byte[0]).orElseThrow(PemBlock::damaged)
+            : KeyPassphrase.open(passphrase, secret -> open(blob, secret));
+    if (key instanceof Ed25519PrivateKeyParameters own
+        && !ByteBuffer.wrap(OpenSSHPublicKeyUtil.encodePublicKey(own.generatePublicKey()))
+            .equals(publicKey.rewind())) {
+      throw PemBlock.damaged();
+    }
+    return ASN1Sequence.getInstance(
+        PrivateKeyInfoFactory.createPrivateKeyInfo(key).toASN1Primitive());
   }
 
-  private static Optional<ASN1Sequence> open(byte[] blob, byte[] passphrase) {
+  private static Optional<AsymmetricKeyParameter> open(byte[] blob, byte[] passphrase) {
     try {
-      return Optional.of(
-          ASN1Sequence.getInstance(
-              PrivateKeyInfoFactory.createPrivateKeyInfo(
-                      OpenSSHPrivateKeyUtil.parsePrivateKeyBlob(blob, passphrase))
-                  .toASN1Primitive()));
-    } catch (IOException | RuntimeException wrong) {
+      return Optional.of(OpenSSHPrivateKeyUtil.parsePrivateKeyBlob(blob, passphrase));
+    } catch (RuntimeException wrong) {
       // The library reports a wrong passphrase and damage with many unchecked types.
       return Optional.empty();
     }

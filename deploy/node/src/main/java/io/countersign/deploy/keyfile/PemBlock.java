@@ -63,13 +63,14 @@ final class PemBlock {
       throw damaged();
     }
     throw new CheckFailed(
-        "import:type", "it holds no RSA private key, but: " + other.replaceAll("[^ -~]", "?"));
+        "import:type",
+        "it holds no RSA or Ed25519 private key, but: " + other.replaceAll("[^ -~]", "?"));
   }
 
   static CheckFailed damaged() {
     return new CheckFailed(
         "import:form",
-        "it is damaged or not a key file: give PKCS#8 or PKCS#1 (PEM or DER), PKCS#12, OpenPGP, or OpenSSH's form");
+        "it is damaged or not a key file: give PKCS#8 or PKCS#1 (PEM or DER), PKCS#12, OpenPGP, or OpenSSH's or minisign's form");
   }
 
   private static byte[] decode(byte[] file, int from, int to) {

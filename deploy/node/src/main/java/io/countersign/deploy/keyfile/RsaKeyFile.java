@@ -5,6 +5,7 @@ import static io.countersign.deploy.keyfile.PemBlock.damaged;
 import io.countersign.deploy.keyfile.internal.KeyLocation;
 import io.countersign.deploy.keyfile.internal.OpenPgpIdentity;
 import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.ImportedKey;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -20,12 +21,13 @@ import org.bouncycastle.asn1.ASN1Integer;
 import org.bouncycastle.asn1.ASN1OctetString;
 import org.bouncycastle.asn1.ASN1Primitive;
 import org.bouncycastle.asn1.ASN1Sequence;
+import org.bouncycastle.asn1.BERTags;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.pkcs.RSAPrivateKey;
 
 /**
- * Reads an RSA private key from a file in any common format.
+ * Reads an RSA or Ed25519 private key from a file in any common format.
  *
  * <p>Handles the whole private key (see the package comment), and is not constant-time.
  */
@@ -51,15 +53,16 @@ public final class RsaKeyFile {
     byte[] bytes = content(location.file());
     try {
       if (OpenPgpPackets.recognises(bytes) || !location.fingerprint().isEmpty()) {
-        return ImportedKey.of(
-            OpenPgpSecretKey.choose(bytes, location.fingerprint()).numbers(passphrase));
+        return OpenPgpSecretKey.choose(bytes, location.fingerprint()).open(passphrase);
+      }
+      if (MinisignKey.recognises(bytes)) {
+        return MinisignKey.read(bytes, passphrase);
       }
       byte[] der = PemBlock.der(bytes);
       try {
-        return ImportedKey.of(
-            OpenSshKey.isOne(der)
-                ? info(OpenSshKey.read(der, passphrase))
-                : numbers(sequence(der), passphrase));
+        return OpenSshKey.isOne(der)
+            ? info(OpenSshKey.read(der, passphrase))
+            : parse(sequence(der), passphrase);
       } finally {
         Arrays.fill(der, (byte) 0);
       }
@@ -110,8 +113,7 @@ public final class RsaKeyFile {
   }
 
   /** Parses the key, telling the formats apart by the ASN.1 types of their first two elements. */
-  private static RSAPrivateCrtKeySpec numbers(ASN1Sequence key, Optional<Path> passphrase)
-      throws IOException {
+  private static ImportedKey parse(ASN1Sequence key, Optional<Path> passphrase) throws IOException {
     ASN1Encodable first = element(key, 0);
     ASN1Encodable second = element(key, 1);
     if (first instanceof ASN1Sequence && second instanceof ASN1OctetString) {
@@ -129,12 +131,13 @@ public final class RsaKeyFile {
       return info(key);
     }
     if (first instanceof ASN1Integer && second instanceof ASN1Integer && key.size() >= 9) {
-      return rsa(key);
+      return ImportedKey.of(rsa(key));
     }
-    throw new CheckFailed("import:type", "it holds something other than an RSA private key");
+    throw new CheckFailed(
+        "import:type", "it holds something other than an RSA or Ed25519 private key");
   }
 
-  private static RSAPrivateCrtKeySpec info(ASN1Sequence pkcs8) throws IOException {
+  private static ImportedKey info(ASN1Sequence pkcs8) throws IOException {
     PrivateKeyInfo info;
     try {
       info = PrivateKeyInfo.getInstance(pkcs8);
@@ -143,18 +146,39 @@ public final class RsaKeyFile {
       // bytes.
       throw damaged();
     }
+    if (info.getPrivateKeyAlgorithm().getAlgorithm().equals(Certificates.ED25519.getAlgorithm())) {
+      return ed25519(info);
+    }
     if (!info.getPrivateKeyAlgorithm().getAlgorithm().equals(PKCSObjectIdentifiers.rsaEncryption)) {
       throw new CheckFailed(
           "import:type",
           "it is not an ordinary RSA key, its algorithm is "
               + info.getPrivateKeyAlgorithm().getAlgorithm()
-              + ": only rsaEncryption keys can be imported");
+              + ": only rsaEncryption and Ed25519 keys can be imported");
     }
     byte[] inner = info.getPrivateKey().getOctets();
     try {
-      return rsa(sequence(inner));
+      return ImportedKey.of(rsa(sequence(inner)));
     } finally {
       Arrays.fill(inner, (byte) 0);
+    }
+  }
+
+  /** Reads the form of RFC 8410, in which the public key is optional. */
+  private static ImportedKey ed25519(PrivateKeyInfo info) {
+    byte[] inner = info.getPrivateKey().getOctets();
+    if (inner.length < 2 || inner[0] != BERTags.OCTET_STRING || inner[1] != inner.length - 2) {
+      throw damaged();
+    }
+    byte[] seed = Arrays.copyOfRange(inner, 2, inner.length);
+    try {
+      return ImportedKey.ofEd25519(
+          seed,
+          Optional.ofNullable(info.getPublicKeyData()).map(bits -> Octets.of(bits.getBytes())),
+          Optional.empty());
+    } finally {
+      Arrays.fill(inner, (byte) 0);
+      Arrays.fill(seed, (byte) 0);
     }
   }
 

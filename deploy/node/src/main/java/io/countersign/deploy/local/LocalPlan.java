@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.SigningMode;
@@ -215,12 +216,11 @@ public final class LocalPlan {
     shape.guarding().names().forEach(source -> seat(source, Role.HEARTBEAT, false));
     shape.guarding().satelliteNames().forEach(one -> seat(one, Role.SATELLITE, false));
     List<PlanKey> keys = keys();
+    Optional<ChosenVersion> needed = neededVersion();
     PlanAccess access =
-        people.isEmpty() && admin.type().hasDealer()
-            ? PlanAccess.NONE
-            : access(people, keys, agents);
+        people.isEmpty() && needed.isEmpty() ? PlanAccess.NONE : access(people, keys, agents);
     return new Plan(
-        admin.type().hasDealer() ? access.version() : ChosenVersion.DEFAULT.plan(),
+        needed.map(ChosenVersion::plan).orElseGet(access::version),
         shape.ring(),
         access.nonce(nonce),
         issued,
@@ -231,6 +231,16 @@ public final class LocalPlan {
         keys,
         guard(),
         List.of());
+  }
+
+  /** Returns the record version that the keys demand, if any. */
+  private Optional<ChosenVersion> neededVersion() {
+    if (main.filter(
+            key -> key.type() == KeyType.ED25519 && !key.existing().equals(PlanKey.Existing.NONE))
+        .isPresent()) {
+      return ChosenVersion.ofRecords(Feature.ED25519_IMPORT.version());
+    }
+    return admin.type().hasDealer() ? Optional.empty() : Optional.of(ChosenVersion.DEFAULT);
   }
 
   private static PlanAccess access(

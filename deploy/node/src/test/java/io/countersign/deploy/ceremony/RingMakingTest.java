@@ -3,6 +3,8 @@ package io.countersign.deploy.ceremony;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.local.LocalPlan;
@@ -10,13 +12,16 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.device.ceremony.SeatWorker;
 import io.countersign.protocol.ceremony.CeremonyException;
+import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.TranscriptCheck;
+import io.countersign.protocol.engine.Ci;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.ScryptCost;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.internal.ed25519.Sodium;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.ImportedKey;
 import io.countersign.protocol.thresholdrsa.InsecureExistingKeys;
@@ -143,7 +148,52 @@ class RingMakingTest {
     assertThat(home.resolve("rings")).isDirectoryNotContaining("glob:**making**");
   }
 
+  @Test
+  void anImportedEd25519KeySignsAndIsNeverCalledDealerless() throws Exception {
+    Ci.require(Sodium.isUsable(), "libsodium");
+    String id = "0123456789ABCDEF";
+    RingFolder folder =
+        imports(
+            256,
+            SigningMode.PARALLEL,
+            ImportedKey.ofEd25519(new byte[32], Optional.empty(), Optional.of(id)));
+
+    String record = Files.readString(folder.record());
+    Ring ring =
+        Ring.pinned(record, Jws.parse(record, RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256());
+    assertThat(ring.formatVersion()).isEqualTo(6);
+    assertThat(MinisignFormat.keyFile(SigningKey.of(ring, ring.key("main").orElseThrow())))
+        .contains("public key " + id);
+    assertThat(transcript().proven())
+        .anyMatch(one -> one.contains("Ed25519, which existed whole before"))
+        .noneMatch(one -> one.contains("no dealer"));
+    try (InstalledRing installed = InstalledRing.open(folder, Engines.best(), Clock.systemUTC())) {
+      assertThat(RingTrial.of(installed, Clock.systemUTC()).signed())
+          .map(RingTrial.Signed::key)
+          .contains("main");
+    }
+  }
+
+  @Test
+  void noRingOfVersion5IsPlannedWithAnImportedEd25519Key() throws Exception {
+    LocalPlan.Main main =
+        new LocalPlan.Main(
+            256, List.of(SigningMode.PARALLEL), new PlanKey.Existing("/own.key", ""));
+    Plan plan =
+        LocalPlan.fresh(
+            new RingPlan("own", 2048, BOTH),
+            Optional.of(main),
+            Clock.systemUTC().instant(),
+            LocalPlan.LOOPBACK);
+    assertThatThrownBy(() -> LocalPlan.startingAt(5, plan))
+        .hasMessageContaining("needs records of version 6");
+  }
+
   private RingFolder imports(int bits, SigningMode mode) throws Exception {
+    return imports(bits, mode, ImportedKey.of(InsecureExistingKeys.plain()));
+  }
+
+  private RingFolder imports(int bits, SigningMode mode, ImportedKey whole) throws Exception {
     SeatWorker.PrimeSource primes =
         new SeatWorker.PrimeSource() {
           @Override
@@ -154,7 +204,7 @@ class RingMakingTest {
           @Override
           public ImportedKey read(PlanKey.Existing existing) {
             assertThat(existing.file()).isEqualTo("/own.key");
-            return ImportedKey.of(InsecureExistingKeys.plain());
+            return whole;
           }
         };
     LocalPlan.Main main =

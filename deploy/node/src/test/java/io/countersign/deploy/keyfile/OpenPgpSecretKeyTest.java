@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.keyfile.internal.OpenPgpIdentity;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,7 +51,7 @@ class OpenPgpSecretKeyTest {
         passphrase.isEmpty()
             ? Optional.empty()
             : Optional.of(Files.writeString(folder.resolve("passphrase"), passphrase + "\r\n"));
-    assertThat(RsaKeyFile.read(file, secret).modulusBits()).isIn(2048, 3072);
+    assertThat(RsaKeyFile.read(file, secret).modulusBits()).isIn(256, 2048, 3072);
     return RsaKeyFile.identity(file).orElseThrow();
   }
 
@@ -111,6 +112,17 @@ class OpenPgpSecretKeyTest {
   }
 
   @Test
+  void takesAnEd25519KeyUnlessTheFileHasOneRsaKeyToo() throws IOException {
+    for (String name : List.of("ed25519.gpg", "sq-ed25519.pgp")) {
+      OpenPgpIdentity alone = imported(sample(name), "", "");
+      assertThat(KeyType.of(alone.key())).isEqualTo(KeyType.ED25519);
+      byte[] both = Arrays.concatenate(sample(name), sample("plain.gpg"));
+      assertThat(imported(both, "", "").fingerprint()).isEqualTo(PLAIN);
+      assertThat(imported(both, "#" + alone.fingerprint(), "")).isEqualTo(alone);
+    }
+  }
+
+  @Test
   void saysHowToShortenALongExport() {
     assertThatThrownBy(() -> imported(Arrays.copyOf(sample("plain.gpg"), 65537), "", ""))
         .isInstanceOf(IOException.class)
@@ -119,7 +131,7 @@ class OpenPgpSecretKeyTest {
 
   @Test
   void saysWhyAFileCannotBeImported() throws IOException {
-    refused(sample("ed25519.gpg"), "", "", "is not RSA");
+    refused(sample("p256.gpg"), "", "", "is not RSA");
     refused(sample("locked-public.asc"), "", "", "--export-secret-keys");
     refused(Arrays.copyOf(sample("plain.gpg"), 500), "", "", "damaged or cut");
     byte[] changed = sample("plain.gpg");

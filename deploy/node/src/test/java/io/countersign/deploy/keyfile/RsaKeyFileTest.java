@@ -87,8 +87,9 @@ class RsaKeyFileTest {
     assertRefused("import:passphrase", () -> RsaKeyFile.read(file, wrong));
     assertRefused("import:passphrase-missing", () -> RsaKeyFile.read(file, Optional.empty()));
 
+    sshKeygen("-t ecdsa -a 1 -N other -f ec");
     sshKeygen("-t ed25519 -a 1 -N other -f ed");
-    for (String name : new String[] {"ed", "ed.pub"}) {
+    for (String name : new String[] {"ec", "ed.pub"}) {
       assertRefused("import:type", () -> RsaKeyFile.read(folder.resolve(name), Optional.empty()));
     }
   }

@@ -36,6 +36,28 @@ public final class Sodium {
     }
   }
 
+  /**
+   * Fills the result by scrypt, outside the Java heap. The function is looked up on use, because
+   * minimal builds of the library lack it.
+   *
+   * @param salt 32 bytes
+   * @return false if the function or the memory is missing
+   */
+  public static boolean scrypt(
+      byte[] result, byte[] passphrase, byte[] salt, long operations, long memory) {
+    Object[] arguments = {
+      result, (long) result.length, passphrase, (long) passphrase.length, salt, operations, memory
+    };
+    try {
+      return Native.getNativeLibrary(Sodium.class)
+              .getFunction("crypto_pwhash_scryptsalsa208sha256")
+              .invokeInt(arguments)
+          == 0;
+    } catch (UnsatisfiedLinkError minimal) {
+      return false;
+    }
+  }
+
   private static native int sodium_init();
 
   public static native void sodium_stackzero(long bytes);

@@ -47,6 +47,11 @@ public final class ImportedCertificates {
           .isEmpty()) {
         continue;
       }
+      String minisignId = session.ring().key(key).orElseThrow().record().minisignId();
+      if (minisignId != null) {
+        say.accept("key " + key + " keeps its minisign key id " + minisignId);
+        continue;
+      }
       String advice =
           "if key %s is an OpenPGP key, it needs its certificate to keep its fingerprint: run 'countersign key openpgp set %s PUBLISHED-KEY'"
               .formatted(key, key);

@@ -120,12 +120,14 @@ public final class KeyDealing {
       RingUpdater updater,
       Path home,
       NewKey key,
+      boolean typeIsStated,
       Path secret,
       Optional<Path> passphrase,
       Endpoint listen)
       throws IOException, InterruptedException {
     try {
-      return of(updater, home, List.of(key.importing(secret, passphrase, updater)), listen);
+      return of(
+          updater, home, List.of(key.importing(secret, passphrase, typeIsStated, updater)), listen);
     } catch (NoSuchFileException gone) {
       Path file = description(updater, key);
       if (Files.exists(file)
@@ -273,10 +275,13 @@ public final class KeyDealing {
     }
   }
 
-  /** Requires the record version that a key's purposes need. */
+  /** Requires the record version that a key's type, purposes and origin need. */
   public static void requireVersion(
-      String key, KeyType type, Purposes purposes, RingUpdater updater)
+      String key, KeyType type, Purposes purposes, boolean imported, RingUpdater updater)
       throws IOException, InterruptedException {
+    if (imported && !type.isImportableIn(updater.ring().formatVersion())) {
+      throw new AdminException(Reason.REFUSED, KeyType.IMPORT_NEEDS_UPGRADE);
+    }
     if (type.recordVersion(purposes) > 2) {
       updater.requireVersion(
           Feature.ED25519_AND_SSH.version(), "of the type or purposes of key " + key);
@@ -309,7 +314,7 @@ public final class KeyDealing {
     }
     for (PlanKey key : plan.keys()) {
       requireVersion(
-          key.name(), key.hasDealer() ? KeyType.RSA : KeyType.ED25519, key.purposes(), updater);
+          key.name(), KeyType.ofBits(key.bits()), key.purposes(), key.existed(), updater);
     }
     long json =
         Json.write(ring.record()).length + added.stream().mapToLong(PublicDataSize::of).sum();
@@ -342,11 +347,11 @@ public final class KeyDealing {
       Plan plan = checked(plan(), updater);
       if (!KeyType.of(ring().swa().record()).hasDealer()) {
         plan.keys().stream()
-            .filter(PlanKey::hasDealer)
+            .filter(key -> KeyType.ofBits(key.bits()).hasDealer())
             .forEach(
                 key ->
                     progress(
-                        "an RSA key has a dealer: %s knows key %s while it generates it. An Ed25519 key has none"
+                        "an RSA key has a dealer: %s knows key %s while it generates it. A new Ed25519 key has none"
                             .formatted(plan.leadOf(key), key.name())));
       }
       List<PlanKey> here =
@@ -358,7 +363,8 @@ public final class KeyDealing {
       if (table.isNeededFor(plan, mayWait)) {
         return further.transcript(table.run(file));
       }
-      if (!plan.keys().stream().allMatch(PlanKey::hasDealer) && !Sodium.isUsable()) {
+      if (plan.keys().stream().anyMatch(key -> KeyType.ofBits(key.bits()).needsSodium())
+          && !Sodium.isUsable()) {
         throw new AdminException(Reason.LOCAL, Sodium.MISSING);
       }
       CeremonyFailure.requireNone(further.deal(plan));

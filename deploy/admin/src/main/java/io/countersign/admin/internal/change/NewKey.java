@@ -34,11 +34,8 @@ public record NewKey(
   }
 
   /** Returns this key, taken from a file on this machine, which must be that of the lead device. */
-  NewKey importing(Path file, Optional<Path> passphrase, RingUpdater updater)
+  NewKey importing(Path file, Optional<Path> passphrase, boolean typeIsStated, RingUpdater updater)
       throws IOException, InterruptedException {
-    if (type != KeyType.RSA) {
-      throw new IllegalArgumentException("only an RSA key can be imported: leave out --type");
-    }
     String lead = devices(updater.ring()).get(0);
     if (!updater.folder().nodeNames().contains(lead)) {
       throw new IllegalArgumentException(
@@ -49,7 +46,13 @@ public record NewKey(
         new PlanKey.Existing(
             file.toAbsolutePath().toString(),
             passphrase.map(path -> path.toAbsolutePath().toString()).orElse(""));
-    return new NewKey(name, type, purposes, approvers, Optional.of(ExistingKey.main(existing)));
+    LocalPlan.Main found = ExistingKey.main(existing);
+    KeyType own = KeyType.ofBits(found.bits());
+    if (typeIsStated && own != type) {
+      throw new IllegalArgumentException(
+          file + " is " + KeyType.describe(found.bits()) + ": leave out --type");
+    }
+    return new NewKey(name, own, purposes, approvers, Optional.of(found));
   }
 
   private static List<String> devices(Ring ring) {
@@ -73,14 +76,15 @@ public record NewKey(
 
   private String entry(Ring ring, List<String> devices) {
     Ring.KeySet like = ring.swa();
-    return "{\n  name = \"%s\", purpose = %s, %s, threshold = %d, quorum = %d\n  devices = %s%s }"
+    return "{\n  name = \"%s\", purpose = %s, %s%s, threshold = %d, quorum = %d\n  devices = %s%s }"
         .formatted(
             Name.require("key", name),
             purposes.names().size() == 1 ? purposes.field() : '"' + purposes.field() + '"',
             switch (type) {
-              case RSA -> imported.map(NewKey::source).orElse("bits = " + RsaSize.of(ring));
+              case RSA -> "bits = " + imported.map(LocalPlan.Main::bits).orElse(RsaSize.of(ring));
               case ED25519 -> "type = ed25519";
             },
+            imported.map(NewKey::source).orElse(""),
             like.record().threshold(),
             devices.stream().mapToInt(device -> ring.quorum(like, device)).min().orElseThrow(),
             list(devices),
@@ -89,9 +93,8 @@ public record NewKey(
 
   private static String source(LocalPlan.Main key) {
     String passphrase = key.existing().passphrase();
-    return "bits = %d, import = %s%s"
+    return ", import = %s%s"
         .formatted(
-            key.bits(),
             ConfigUtil.quoteString(key.existing().file()),
             passphrase.isEmpty()
                 ? ""

@@ -66,7 +66,11 @@ public record KeyAddition(Optional<String> unlock, LimitChange limits) {
       throws IOException, InterruptedException {
     for (Outcome.FurtherKey key : made.further()) {
       KeyDealing.requireVersion(
-          key.record().name(), KeyType.of(key.record()), key.record().purposes(), updater);
+          key.record().name(),
+          KeyType.of(key.record()),
+          key.record().purposes(),
+          key.record().imported(),
+          updater);
     }
     Session session = updater.session();
     return apply(

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The existing RSA key, if any, that becomes the key {@code main} of a new ring. */
+/** The existing key, if any, that becomes the key {@code main} of a new ring. */
 public final class KeyImport {
   private static final String KEY = "--import-key";
   private static final String PASSPHRASE = "--import-passphrase-file";

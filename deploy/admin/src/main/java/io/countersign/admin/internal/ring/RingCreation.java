@@ -11,6 +11,7 @@ import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.ceremony.internal.ChosenVersion;
+import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.ed25519.Sodium;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -51,6 +52,12 @@ public record RingCreation(
     try {
       List<OpenPgpIdentity> identities = new ArrayList<>();
       LocalPlan.Main main = noDealer ? mainWithoutDealer() : existing.main(plan, identities::add);
+      if (existing.isAsked()
+          && version
+              .filter(one -> !KeyType.ofBits(main.bits()).isImportableIn(one.records()))
+              .isPresent()) {
+        throw new AdminException(Reason.LOCAL, "an imported Ed25519 key needs --record-version 6");
+      }
       identities.forEach(one -> one.remarks(Instant.now()).forEach(here.listener()::progress));
       stages.progress("creating ring " + here.ring() + " and generating its keys");
       RingMaking making =

@@ -62,6 +62,14 @@ public final class OpenPgpExport {
                 : KeyCertificates.dated(session.ring(), key, known),
             algorithm(key),
             userId);
+    // Approvers rebuild an Ed25519 key's first certification with the date in the ring's records.
+    if (!certification.key().type().signsDigest()
+        && !certification.key().created().equals(session.ring().added(key))) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "key %s came with its OpenPGP certificate: leave out --user-id to print it, or see 'countersign key openpgp add-user-id'"
+              .formatted(key.name()));
+    }
   }
 
   private static boolean saysMore(Octets certificate) {

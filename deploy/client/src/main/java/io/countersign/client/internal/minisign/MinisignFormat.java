@@ -4,6 +4,7 @@ import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
@@ -58,12 +59,12 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
       Pattern.compile("\\s*+(?:untrusted comment:.*+\\s++)?(RW[A-Za-z0-9+/]{54})\\s*+");
 
   /** Returns the file of a public key. */
-  public static String keyFile(PublicKey key) {
+  public static String keyFile(SigningKey key) {
     return UNTRUSTED
         + "minisign public key "
         + HexFormat.of().withUpperCase().formatHex(Arrays.reverse(id(key)))
         + "\n"
-        + base64(Arrays.concatenate(KEY, id(key), raw(key)))
+        + base64(Arrays.concatenate(KEY, id(key), raw(key.publicKey())))
         + "\n";
   }
 
@@ -179,9 +180,7 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
                 UNTRUSTED + "signature of the Countersign key " + options.key().name(),
                 base64(
                     Arrays.concatenate(
-                        PREHASHED,
-                        id(options.key().publicKey()),
-                        Arrays.copyOf(both, VALUE_BYTES))),
+                        PREHASHED, id(options.key()), Arrays.copyOf(both, VALUE_BYTES))),
                 TRUSTED + prepared.state(Prepared.COMMENT),
                 base64(Arrays.copyOfRange(both, VALUE_BYTES, both.length)),
                 "")
@@ -327,8 +326,13 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
     return Arrays.copyOfRange(first, PREFIX_BYTES, first.length);
   }
 
-  private static byte[] id(PublicKey key) {
-    return Arrays.copyOf(Octets.of(raw(key)).sha256().toByteArray(), Long.BYTES);
+  /** Returns the key id as files store it. A key that minisign did not make derives its id. */
+  private static byte[] id(SigningKey key) {
+    return key.minisignId()
+        .map(id -> Arrays.reverse(HexFormat.of().parseHex(id)))
+        .orElseGet(
+            () ->
+                Arrays.copyOf(Octets.of(raw(key.publicKey())).sha256().toByteArray(), Long.BYTES));
   }
 
   private static byte[] raw(PublicKey key) {

@@ -65,7 +65,8 @@ public record KeyCertificates(RingAccess access) {
         listed.name(),
         listed.publicKey(),
         listed.purposes(),
-        placeOf(listed, certificate.get()).created());
+        placeOf(listed, certificate.get()).created(),
+        listed.minisignId());
   }
 
   /**

@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -354,6 +355,7 @@ final class Entries {
             .put("purposes", key.purpose())
             .flag("signing of any bytes, unseen", key.signsAnything())
             .flag("imported, so a whole copy may exist", key.imported())
+            .put("minisign key id", Objects.requireNonNullElse(key.minisignId(), ""))
             .put("threshold", key.threshold() + " of " + key.devices().size() + " devices")
             .put("devices", or(key.devices().stream().map(KeyRecord.Device::name).toList(), ""))
             .put("algorithms", new TreeMap<>(key.algorithms()).toString().replaceAll("[{}]", ""))

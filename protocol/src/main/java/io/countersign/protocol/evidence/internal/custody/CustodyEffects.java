@@ -106,7 +106,8 @@ public final class CustodyEffects {
         order.devices().stream()
             .collect(Collectors.toMap(Custody.Holder::device, Custody.Holder::quorum)),
         last.digestOnly(),
-        last.imported());
+        last.imported(),
+        last.minisignId());
   }
 
   /**

@@ -92,6 +92,8 @@ public enum Feature {
 
   /** A device's backup can hold former passphrases, which its locked shares are still under. */
   FORMER_PASSPHRASES(6),
+  /** An Ed25519 key can be imported, and keeps its minisign key id. */
+  ED25519_IMPORT(6),
   /** One person pauses signing, and a quorum resumes it. */
   PAUSES(6);
 

@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.ed25519.Point;
@@ -37,6 +38,9 @@ public enum KeyType {
 
   /** The size that plans and views give for an Ed25519 key. */
   public static final int ED25519_BITS = 256;
+
+  public static final String IMPORT_NEEDS_UPGRADE =
+      "an imported Ed25519 key needs records of version 6: run 'countersign ring upgrade --record-version 6' first";
 
   public static KeyType of(KeyRecord key) {
     return ofFamilies(key.families().keySet());
@@ -140,7 +144,15 @@ public enum KeyType {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns true if one machine makes the whole key, and splits it. */
+  /** Returns true if records of this version can list an imported key of this type. */
+  public boolean isImportableIn(int recordVersion) {
+    return switch (this) {
+      case RSA -> true;
+      case ED25519 -> Feature.ED25519_IMPORT.in(recordVersion);
+    };
+  }
+
+  /** Returns true if one machine generates a new key of this type, and splits it. */
   public boolean hasDealer() {
     return switch (this) {
       case RSA -> true;

@@ -73,7 +73,7 @@ final class AddKeyCommand implements Callable<Integer> {
       names = "--type",
       paramLabel = "rsa|ed25519",
       description =
-          "Add one key of this type, in the same way (default: rsa). An Ed25519 key has no dealer.")
+          "Add one key of this type, in the same way (default: rsa). A new Ed25519 key has no dealer.")
   private Optional<String> type = Optional.empty();
 
   @Option(
@@ -88,7 +88,7 @@ final class AddKeyCommand implements Callable<Integer> {
       names = "--import",
       paramLabel = "FILE",
       description =
-          "Add one key in the same way, from an RSA private key such as 'gpg --export-secret-keys' writes. FILE#FINGERPRINT chooses among several. Anyone with a copy can sign without the ring.")
+          "Add one key in the same way, from an RSA or Ed25519 private key such as 'gpg --export-secret-keys' or minisign writes. FILE#FINGERPRINT chooses among several. Anyone with a copy can sign without the ring.")
   private Optional<Path> imported = Optional.empty();
 
   @Option(
@@ -180,7 +180,13 @@ final class AddKeyCommand implements Callable<Integer> {
       KeyDealing dealing =
           imported.isPresent()
               ? KeyDealing.ofImport(
-                  updater, options.home(), key, imported.get(), passphrase, listen.address())
+                  updater,
+                  options.home(),
+                  key,
+                  type.isPresent(),
+                  imported.get(),
+                  passphrase,
+                  listen.address())
               : KeyDealing.of(updater, options.home(), List.of(key), listen.address());
       return new KeyAddition(unlock.mode(), limits()).add(dealing, updater, this::dealt);
     }

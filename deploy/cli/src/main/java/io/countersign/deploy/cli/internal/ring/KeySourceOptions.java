@@ -12,8 +12,8 @@ final class KeySourceOptions {
       names = "--import-key",
       paramLabel = "FILE",
       description =
-          "Use this RSA private key as the key 'main', keeping its public key. Accepts PKCS#8"
-              + " or PKCS#1 (PEM or DER), PKCS#12, OpenSSH and OpenPGP keys, with 2048, 3072 or 4096 bits and e = 65537."
+          "Use this RSA or Ed25519 private key as the key 'main', keeping its public key. Accepts PKCS#8"
+              + " or PKCS#1 (PEM or DER), PKCS#12, OpenSSH, OpenPGP and minisign keys. RSA needs 2048, 3072 or 4096 bits and e = 65537."
               + " The file is not deleted, and anyone with a copy can sign without the ring.")
   private @Nullable Path key;
 

@@ -6,6 +6,7 @@ import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.sign.OpenPgpExport;
 import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.PublicKeys;
 import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.client.internal.openpgp.KeyCertificates;
@@ -119,7 +120,7 @@ final class PublicKeyCommand implements Callable<Integer> {
       } else if (openPgp) {
         exit = certify(new OpenPgpExport(session, key, userId), target, result);
       } else {
-        export(key, target, result);
+        export(session.ring(), key, target, result);
       }
       if (options.json()) {
         Console.json(result);
@@ -182,7 +183,7 @@ final class PublicKeyCommand implements Callable<Integer> {
   }
 
   /** Writes a form that needs no signature, and adds it to the JSON result. */
-  private void export(Ring.KeySet key, OutputFile target, Map<String, Object> result)
+  private void export(Ring ring, Ring.KeySet key, OutputFile target, Map<String, Object> result)
       throws InterruptedException {
     byte[] bytes;
     switch (form) {
@@ -201,7 +202,7 @@ final class PublicKeyCommand implements Callable<Integer> {
         result.put(form, line);
       }
       case "minisign" -> {
-        String text = MinisignFormat.keyFile(key.verificationKey());
+        String text = MinisignFormat.keyFile(SigningKey.of(ring, key));
         bytes = ascii(text);
         result.put(form, text);
       }
