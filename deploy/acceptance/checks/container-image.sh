@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs docs/recipes/container-image.md with an RSA and an Ed25519 key, and a registry on loopback. Needs cosign and docker-registry.
+# Runs docs/recipes/container-image.md with an RSA and an Ed25519 key, and a registry on loopback. Needs cosign, oras and docker-registry.
 # cosign has public services as defaults, so this runs in a network namespace of its own.
 # shellcheck disable=SC2016 # For the inner shell.
 [ "${1:-}" = --inside ] || exec unshare --net bash -c 'ip link set lo up && exec "$0" --inside' "$0"
@@ -10,6 +10,8 @@
 
 countersign() { cs "$@"; }
 cosign() { HOME=$work command cosign "$@"; }
+oras() { HOME=$work command oras "$@"; }
+export COSIGN_PASSWORD=check
 mkdir "$work/step"
 cd "$work/step"
 printf 'version: 0.1\nstorage: {inmemory: {}}\nhttp: {addr: "127.0.0.1:5000"}\n' >"$work/registry.yml"
@@ -20,13 +22,36 @@ for TYPE in ed25519 rsa; do
   APP=app-$TYPE
   rm -f ./*
   echo "built for $APP" >app.tar
-  IMAGE=$(cosign upload blob -f app.tar 127.0.0.1:5000/app 2>/dev/null)
-  says '[1-9]*' 'no signatures' cosign verify --key <(cs key public main) --insecure-ignore-tlog "$IMAGE"
+  IMAGE=$(oras push "localhost:5000/app:$TYPE" app.tar --format json | jq -r .reference)
+  verified=(cosign verify --insecure-ignore-tlog "$IMAGE" --key)
+  must cs key add "$APP-older" --type "$TYPE" --as raw
+  cs key public "$APP-older" >older.pem
+  says '[1-9]*' 'no signatures' "${verified[@]}" older.pem
+
+  say "the older form verifies until somebody attaches a bundle"
+  cosign generate "$IMAGE" >image.json
+  must cs sign image.json --as cosign --key "$APP-older"
+  must cs verify image.json image.json.sig --public-key older.pem
+  must cosign attach signature --payload image.json --signature image.json.sig "$IMAGE"
+  must "${verified[@]}" older.pem
+  must cosign generate-key-pair
+  must cosign sign --yes --key cosign.key --use-signing-config=false --tlog-upload=false "$IMAGE"
+  says '[1-9]*' 'no matching' "${verified[@]}" older.pem
+  must "${verified[@]}" older.pem --new-bundle-format=false
+
   follow_page "$root/deploy/docs/recipes/container-image.md"
-  must cs verify app.intoto.dsse.json --public-key statement.pem
-  must cs verify image.json image.json.sig --public-key image.pem
-  says '[1-9]*' 'signs only as' cs sign app.intoto --as dsse --key "$APP-image" --force
+  must "${verified[@]}" image.pem
+  must "${verified[@]}" cosign.pub
+  says '[1-9]*' 'no matching' "${verified[@]}" older.pem
+  must cs verify app.intoto.sigstore.json --public-key statement.pem
+  must cs verify image.intoto image.intoto.sigstore.json --public-key image.pem
+  says '[1-9]*' 'signs only as' cs sign app.intoto --as dsse --bundle --key "$APP-older" --force
   says '[1-9]*' 'signs only as' cs sign image.json --as cosign --key "$APP-statement" --force
+
+  say "the bundle signs no other image"
+  other=$(oras push "localhost:5000/app:other-$TYPE" image.json --format json | jq -r .reference)
+  must oras attach --artifact-type "${BUNDLE:?}" "$other" "image.intoto.sigstore.json:$BUNDLE"
+  says '[1-9]*' 'no matching' cosign verify --key image.pem --insecure-ignore-tlog "$other"
 done
 
 say "a batch with the largest statement, within the command's own heap"
@@ -36,7 +61,12 @@ must cs verify large.intoto.dsse.json --evidence large.intoto.dsse.json.evidence
 cs key public main >key.pem
 attested=(cosign verify-blob-attestation --key key.pem --insecure-ignore-tlog --type slsaprovenance1 --signature large.intoto.dsse.json app.tar)
 must "${attested[@]}"
+must "$countersign" sign image.intoto large.intoto --as dsse --bundle --evidence --force
+must cs verify large.intoto.sigstore.json --evidence large.intoto.sigstore.json.evidence
+bundled=(cosign verify-blob-attestation --key key.pem --insecure-ignore-tlog --type slsaprovenance1 --bundle large.intoto.sigstore.json app.tar)
+must "${bundled[@]}"
 echo altered >>app.tar
+says 1 '' "${bundled[@]}"
 says 1 '' "${attested[@]}"
 kill "$registry"
 stop_ring

@@ -93,6 +93,13 @@ final class SignatureFiles {
           verifying(
               format.name(), attached ? Optional.empty() : Optional.of(input), out.toByteArray()));
       prepared.add(one);
+      if (format.parameters().contains("bundle")) {
+        out.reset();
+        FormatOptions bundled =
+            new FormatOptions(SampleKey.KEY, RS256, chain, Scene.NOW, Map.of("bundle", "true"));
+        format.attach(input, bundled, one, SampleKey.sign(one.toBeSigned()), out);
+        parts.put("dsse-bundle", verifying(format.name(), Optional.of(input), out.toByteArray()));
+      }
       if (isJar) {
         parts.put(
             "jar-manifest",

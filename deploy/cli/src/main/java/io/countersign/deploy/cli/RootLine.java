@@ -286,8 +286,10 @@ final class RootLine {
         option("--as")
             .map(FileFormat::named)
             .map(
+                one -> parsed.hasMatchedOption("--binary") ? one.withOption("binary", "true") : one)
+            .map(
                 one ->
-                    parsed.hasMatchedOption("--binary") ? one.withOption("binary", "true") : one);
+                    parsed.hasMatchedOption("--bundle") ? one.withOption("bundle", "true") : one);
     List<String> files = parsed.matchedPositionalValue(0, List.<String>of());
     return files.stream()
         .filter(file -> Files.isRegularFile(Path.of(file)))

@@ -39,7 +39,7 @@ final class SigningListReader {
       List.of("from", "to", "evidence", "console", "after", "sign");
   private static final List<String> OF_EVERY_RULE = List.of("files", "as", "key", "scheme", "hash");
   private static final Set<String> FLAGS =
-      Set.of("pem", "no-attributes", "add-signature", "binary");
+      Set.of("pem", "no-attributes", "add-signature", "binary", "bundle");
   private static final String EXAMPLE = "{ files = \"*.rpm\", as = rpm, key = main }";
 
   /** A setting's name as group 1, or else quoted text, a comment, a word or a brace. */

@@ -161,6 +161,33 @@ public final class DishonestRequester {
     Sample script = samples.get(0);
     varyBytes(raw(script.genuine()), raw(script.other()), script.genuine());
     plantOpenPgpInputs();
+    varyImageBundle();
+  }
+
+  /** Passes off statements that cosign would take for other images as the signature of one. */
+  private void varyImageBundle() throws IOException {
+    FileFormat bundle =
+        new FileFormat(
+            "dsse",
+            SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256,
+            List.of(),
+            Map.of("bundle", "true"));
+    String provenance = read(SAMPLES + "sigstore/statement.json");
+    String image = provenance.replace("slsa.dev/provenance", "sigstore.dev/cosign/sign");
+    Path copy = write("genuine-", "image.intoto", image);
+    ToBeSigned honest = prepare(bundle, copy).orElseThrow();
+    FileSubject subject = honest.subject().orElseThrow();
+    varySubject("bundle of the image", honest, subject, copy, Truth.HONEST);
+    String second = ",{\"digest\":{\"sha256\":\"" + "0".repeat(64) + "\"}}]";
+    for (Map.Entry<String, String> one :
+        List.of(
+            Map.entry("another image", image.replace("8cfb", "0000")),
+            Map.entry("two images", image.replace("]", second)),
+            Map.entry("another predicate", provenance))) {
+      ToBeSigned other =
+          prepare(bundle, write("other-", "image.intoto", one.getValue())).orElseThrow();
+      varySubject("bundle of " + one.getKey(), other, subject, copy, Truth.FALSE);
+    }
   }
 
   private ToBeSigned raw(Path file) throws IOException {

@@ -27,17 +27,21 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An in-toto statement in a DSSE envelope of version 1. */
+/** An in-toto statement in a DSSE envelope of version 1, alone or in a sigstore bundle. */
 public final class DsseFormat extends JsonFormat {
   private static final String TYPE = "application/vnd.in-toto+json";
   private static final String START = "DSSEv1 " + TYPE.length() + " " + TYPE + " ";
   private static final Pattern HEADER = Pattern.compile(Pattern.quote(START) + "[0-9]{1,9} ");
   private static final Pattern ENVELOPE =
       Pattern.compile("\\s*+\\{\\s*+\"(payloadType|payload|signatures)\"");
+  private static final Pattern BUNDLED = Pattern.compile("(?s)\\s*+\\{.*?\"dsseEnvelope\"\\s*+:");
+  private static final String BUNDLE = "bundle";
+  private static final String IMAGE_PREDICATE = "https://sigstore.dev/cosign/sign/v1";
   private static final int MAX_STATEMENT = 16 * MIB;
   private static final int MAX_ENVELOPE = 23 * MIB;
   private static final int MAX_ENVELOPE_TOKENS = 10_000;
@@ -57,6 +61,17 @@ public final class DsseFormat extends JsonFormat {
     return input + ".dsse.json";
   }
 
+  @Override
+  public String output(String input, Map<String, String> parameters) {
+    return parameters.containsKey(BUNDLE) ? input + SigstoreBundles.SUFFIX : output(input);
+  }
+
+  /** Returns the option for a bundle. Requests do not state it, since it changes no signed byte. */
+  @Override
+  public Set<String> parameters() {
+    return Set.of(BUNDLE);
+  }
+
   /** The predicate may be a large bill of materials, so it is only skipped. */
   @Override
   List<String> outline(JsonParser parser) throws IOException {
@@ -72,7 +87,7 @@ public final class DsseFormat extends JsonFormat {
       }
       parser.skipChildren();
     }
-    require(!fields.has("payloadType"), "it is an envelope already, so give its payload");
+    require(!fields.has("payloadType") && !fields.has("dsseEnvelope"), "it is an envelope already, so give its payload");
     require(
         text(fields, "_type").startsWith("https://in-toto.io/Statement/"),
         "it has another '_type'");
@@ -123,18 +138,24 @@ public final class DsseFormat extends JsonFormat {
   public void attach(
       Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
       throws IOException {
+    boolean bundled = options.parameter(BUNDLE).isPresent();
+    if (bundled) {
+      out.write(ascii("{\"mediaType\":\"%s\",\"verificationMaterial\":{\"publicKey\":{\"hint\":\"%s\"}},\"dsseEnvelope\":".formatted(SigstoreBundles.MEDIA_TYPE, SigstoreBundles.hint(options.key().publicKey()))));
+    }
     out.write(ascii("{\"payloadType\":\"" + TYPE + "\",\"payload\":\""));
     out.write(Base64.getEncoder().encode(read(input)));
     out.write(
         ascii(
             "\",\"signatures\":[{\"keyid\":\"\",\"sig\":\""
                 + Base64.getEncoder().encodeToString(signature.toByteArray())
-                + "\"}]}\n"));
+                + "\"}]}"));
+    out.write(ascii(bundled ? "}\n" : "\n"));
   }
 
   @Override
   public boolean recognises(byte[] head) {
-    return ENVELOPE.matcher(DetachedSignatures.text(head)).lookingAt();
+    String text = DetachedSignatures.text(head);
+    return ENVELOPE.matcher(text).lookingAt() || BUNDLED.matcher(text).lookingAt();
   }
 
   @Override
@@ -190,6 +211,9 @@ public final class DsseFormat extends JsonFormat {
     } catch (JacksonException e) {
       throw unreadable("DSSE envelope", e);
     }
+    if (envelope.has("dsseEnvelope") && !envelope.has("payloadType")) {
+      envelope = envelopeIn(envelope);
+    }
     if (!field(envelope, "payloadType").asText().equals(TYPE)) {
       throw new FormatException(
           "only envelopes of the type "
@@ -197,6 +221,17 @@ public final class DsseFormat extends JsonFormat {
               + " are supported: verify this one with its own tool");
     }
     return envelope;
+  }
+
+  private static JsonNode envelopeIn(JsonNode bundle) {
+    if (!SigstoreBundles.hasKnownVersion(bundle)) {
+      throw new FormatException(
+          "only sigstore bundles of version 0.3 are supported: verify this one with a sigstore client");
+    }
+    if (bundle.has("messageSignature") || bundle.at("/dsseEnvelope/signatures").size() != 1) {
+      throw DetachedSignatures.bad("a sigstore bundle must have exactly one signature");
+    }
+    return bundle.path("dsseEnvelope");
   }
 
   @Override
@@ -212,15 +247,15 @@ public final class DsseFormat extends JsonFormat {
       return Optional.empty();
     }
     byte[] statement = Arrays.copyOfRange(signingInput, header.end(), signingInput.length);
-    List<String> lines =
-        new ArrayList<>(
-            List.of(
-                "an in-toto statement, for a DSSE envelope; cosign 3 also takes it as the signature of any image that it lists"));
+    List<String> lines = new ArrayList<>();
     try {
       lines.addAll(check(statement));
     } catch (FormatException other) {
       return Optional.empty();
     }
+    lines.add(0, lines.get(0).equals("predicate " + IMAGE_PREDICATE)
+        ? "the signature of each container image whose digest it lists; cosign does not check their names"
+        : "an in-toto statement, for a DSSE envelope; cosign 3 also takes it as the signature of any image that it lists");
     lines.add(new String(statement, StandardCharsets.UTF_8));
     return Arrays.equals(message(statement), signingInput) ? Optional.of(lines) : Optional.empty();
   }

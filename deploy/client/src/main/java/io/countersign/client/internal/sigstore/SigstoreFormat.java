@@ -1,6 +1,7 @@
 package io.countersign.client.internal.sigstore;
 
 import static io.countersign.client.internal.format.DetachedSignatures.bad;
+import static io.countersign.client.internal.sigstore.SigstoreBundles.hint;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -39,10 +40,6 @@ import java.util.Set;
  * stamp or transparency log entry. The key signs the document itself, so approvers see that.
  */
 public final class SigstoreFormat implements FromDigest, RebuiltInput {
-  private static final String MEDIA_TYPE_START = "application/vnd.dev.sigstore.bundle";
-  private static final String MEDIA_TYPE = MEDIA_TYPE_START + ".v0.3+json";
-  private static final Set<String> READABLE =
-      Set.of(MEDIA_TYPE, MEDIA_TYPE_START + "+json;version=0.3");
   private static final String HASH = "SHA2_256";
 
   /** The only algorithm that sigstore's registry has for RSA keys and that its verifiers share. */
@@ -55,7 +52,7 @@ public final class SigstoreFormat implements FromDigest, RebuiltInput {
 
   @Override
   public String output(String input) {
-    return input + ".sigstore.json";
+    return input + SigstoreBundles.SUFFIX;
   }
 
   @Override
@@ -101,7 +98,7 @@ public final class SigstoreFormat implements FromDigest, RebuiltInput {
   public void attach(
       Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
       throws IOException {
-    ObjectNode bundle = JsonNodeFactory.instance.objectNode().put("mediaType", MEDIA_TYPE);
+    ObjectNode bundle = JsonNodeFactory.instance.objectNode().put("mediaType", SigstoreBundles.MEDIA_TYPE);
     bundle
         .putObject("verificationMaterial")
         .putObject("publicKey")
@@ -114,11 +111,6 @@ public final class SigstoreFormat implements FromDigest, RebuiltInput {
     message.put("signature", base64(signature));
     out.write(Json.write(bundle));
     out.write('\n');
-  }
-
-  /** Returns the SHA-256 of the SubjectPublicKeyInfo, in base64. */
-  private static String hint(PublicKey key) {
-    return base64(Octets.of(key.getEncoded()).sha256());
   }
 
   private static String base64(Octets bytes) {
@@ -183,7 +175,7 @@ public final class SigstoreFormat implements FromDigest, RebuiltInput {
     } catch (JacksonException e) {
       throw JsonFormat.unreadable("sigstore bundle", e);
     }
-    if (!READABLE.contains(bundle.path("mediaType").asText())
+    if (!SigstoreBundles.hasKnownVersion(bundle)
         || !bundle.at("/messageSignature/messageDigest/algorithm").asText().equals(HASH)) {
       throw new FormatException(
           "only sigstore bundles of version 0.3 with a SHA-256 message signature are supported:"

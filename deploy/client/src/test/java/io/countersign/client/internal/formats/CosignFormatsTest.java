@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The formats dsse and cosign. The check container-image has cosign itself judge them. */
 class CosignFormatsTest {
   private static final FileFormat DSSE = format("dsse");
+  private static final FileFormat BUNDLE = DSSE.withOption("bundle", "true");
   private static final FileFormat COSIGN = format("cosign");
 
   @TempDir private Path folder;
@@ -89,6 +90,35 @@ class CosignFormatsTest {
         "another case",
         () -> verify(envelope.replace("]}", "],\"Payload\":\"e30=\"}"), KEY));
     rejects(INPUT, "envelope already", () -> signed(DSSE, envelope));
+  }
+
+  @Test
+  void aBundleHoldsTheSameEnvelopeForTheSameRequest() throws IOException {
+    Path statement = file(sample("statement"));
+    String envelope = Files.readString(Signings.sign(DSSE, KEY, file(sample("statement"))));
+    String bundle = Files.readString(Signings.sign(BUNDLE, KEY, statement));
+
+    assertThat(Signings.prepare(BUNDLE, statement).toBeSigned())
+        .isEqualTo(Signings.prepare(DSSE, statement).toBeSigned());
+    assertThat(bundle).endsWith("\"dsseEnvelope\":" + envelope.strip() + "}\n");
+    assertThat(verify(bundle, KEY)).startsWith("good");
+    assertThat(verify("\uFEFF" + bundle.replace("\":", "\"\r\n : "), KEY)).startsWith("good");
+    rejects(WRONG_KEY, "another key", () -> verify(bundle, OTHER));
+    rejects(BAD_SIGNATURE, "changed", () -> verify(bundle.replace("\"eyJf", "\"eyJg"), KEY));
+    rejects(BAD_SIGNATURE, "several", () -> verify(bundle + bundle, KEY));
+    rejects(BAD_SIGNATURE, "exactly one", () -> verify(bundle.replace("[{", "[{},{"), KEY));
+    rejects(BAD_SIGNATURE, "exactly one", () -> verify(bundle.replace("]}", "]},\"messageSignature\":{}"), KEY));
+    rejects(INPUT, "version 0.3", () -> verify(bundle.replace("v0.3", "v0.9"), KEY));
+    rejects(INPUT, "envelope already", () -> signed(BUNDLE, bundle));
+  }
+
+  @Test
+  void theSheetSaysThatCosignsPredicateSignsAnImage() throws IOException {
+    String image = sample("statement").replace("slsa.dev/provenance", "sigstore.dev/cosign/sign");
+    List<String> lines = SigningInputs.describe(signed(BUNDLE, image)).orElseThrow();
+
+    assertThat(lines.get(0)).startsWith("the signature of each container image");
+    assertThat(lines.get(2)).startsWith("artifact sha256:8cfb");
   }
 
   @Test

@@ -66,6 +66,9 @@ final class FormatArguments {
   @Option(names = "--binary", description = "With openpgp: no ASCII armor.")
   private boolean binary;
 
+  @Option(names = "--bundle", description = "With dsse: write a sigstore bundle, as cosign 3 uses.")
+  private boolean bundle;
+
   @Option(
       names = "--namespace",
       paramLabel = "TEXT",
@@ -99,7 +102,9 @@ final class FormatArguments {
             "add-signature",
             addSignature,
             "binary",
-            binary)
+            binary,
+            "bundle",
+            bundle)
         .forEach(
             (flag, set) -> {
               if (set) {
