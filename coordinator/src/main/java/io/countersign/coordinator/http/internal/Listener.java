@@ -76,9 +76,28 @@ public final class Listener {
     this.service = service;
     BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> transport =
         tls.isPresent() ? TLS.create(tls.get(), session -> {}, TLSClosing.eagerClose()) : plain();
-    this.layers = Http.get(system).serverLayer(settings).atop(transport);
+    this.layers =
+        Http.get(system).serverLayer(settings).atop(framingGuard(settings)).atop(transport);
     this.materializer = Materializer.createMaterializer(system);
     this.callers = new ConnectionTable(connections);
+  }
+
+  /** Returns a layer that gives each connection its own {@link RequestFraming}. */
+  private static BidiFlow<SslTlsOutbound, SslTlsOutbound, SslTlsInbound, SslTlsInbound, NotUsed>
+      framingGuard(ServerSettings settings) {
+    int maxExtension = settings.getParserSettings().getMaxChunkExtLength();
+    return BidiFlow.fromFlows(
+        Flow.of(SslTlsOutbound.class),
+        Flow.of(SslTlsInbound.class)
+            .statefulMapConcat(
+                () -> {
+                  RequestFraming framing = new RequestFraming(maxExtension);
+                  return in ->
+                      List.of(
+                          in instanceof SessionBytes data
+                              ? new SessionBytes(data.session(), framing.filter(data.bytes()))
+                              : in);
+                }));
   }
 
   private static BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> plain() {

@@ -103,12 +103,13 @@ public final class TimeStampServer implements AutoCloseable {
   }
 
   private static void refuse(HttpExchange exchange, int status, String cause) throws IOException {
-    exchange.getResponseHeaders().set("Connection", "close");
     send(exchange, status, "text/plain", (cause + "\n").getBytes(StandardCharsets.US_ASCII));
   }
 
   private static void send(HttpExchange exchange, int status, String type, byte[] body)
       throws IOException {
+    // The JDK's server and a proxy can disagree on where a request ends, so no other may follow.
+    exchange.getResponseHeaders().set("Connection", "close");
     exchange.getResponseHeaders().set("Content-Type", type);
     if (exchange.getRequestMethod().equals("HEAD")) {
       exchange.sendResponseHeaders(status, -1);

@@ -232,6 +232,29 @@ class TimeStampTest {
   }
 
   @Test
+  void theServerTakesNothingAfterABodyForARequest() throws Exception {
+    String requests =
+        """
+        POST / HTTP/1.0\r
+        Connection: keep-alive\r
+        Content-Type: application/timestamp-query\r
+        Transfer-Encoding: chunked\r
+        \r
+        0\r
+        \r
+        GET / HTTP/1.1\r
+        \r
+        """;
+    try (TimeStampServer server = serve(Duration.ofSeconds(20));
+        Socket socket = new Socket(server.address().getAddress(), server.address().getPort())) {
+      socket.setSoTimeout(20_000);
+      socket.getOutputStream().write(requests.getBytes(StandardCharsets.US_ASCII));
+      assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
+          .containsOnlyOnce("HTTP/1.1 ");
+    }
+  }
+
+  @Test
   void theServerEndsARequestThatStalls() throws Exception {
     try (TimeStampServer server = serve(Duration.ofMillis(500))) {
       assertThat(send(server, "POST", "application/timestamp-query", 9, new byte[0])).isEmpty();
