@@ -32,7 +32,6 @@ cc -c -x c -o widget.ko - <<<'int init_module(void) { return 0; }'
 digest=$(sha256sum widget.rpm | cut -d' ' -f1)
 jq -n --arg sha256 "$digest" '{_type: "https://in-toto.io/Statement/v1", subject: [{name: "widget.rpm", digest: {$sha256}}],
   predicateType: "https://slsa.dev/provenance/v1", predicate: {}}' >statement.json
-export IMAGE=localhost:5000/widget@sha256:$digest
 
 cp "$root/deploy/client/target/countersign-jca.jar" .
 echo '<manifest package="org.example.app"/>' >AndroidManifest.xml
