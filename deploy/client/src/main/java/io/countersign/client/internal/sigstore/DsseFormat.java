@@ -87,7 +87,9 @@ public final class DsseFormat extends JsonFormat {
       }
       parser.skipChildren();
     }
-    require(!fields.has("payloadType") && !fields.has("dsseEnvelope"), "it is an envelope already, so give its payload");
+    require(
+        !fields.has("payloadType") && !fields.has("dsseEnvelope"),
+        "it is an envelope already, so give its payload");
     require(
         text(fields, "_type").startsWith("https://in-toto.io/Statement/"),
         "it has another '_type'");
@@ -140,7 +142,12 @@ public final class DsseFormat extends JsonFormat {
       throws IOException {
     boolean bundled = options.parameter(BUNDLE).isPresent();
     if (bundled) {
-      out.write(ascii("{\"mediaType\":\"%s\",\"verificationMaterial\":{\"publicKey\":{\"hint\":\"%s\"}},\"dsseEnvelope\":".formatted(SigstoreBundles.MEDIA_TYPE, SigstoreBundles.hint(options.key().publicKey()))));
+      out.write(
+          ascii(
+              "{\"mediaType\":\"%s\",\"verificationMaterial\":{\"publicKey\":{\"hint\":\"%s\"}},\"dsseEnvelope\":"
+                  .formatted(
+                      SigstoreBundles.MEDIA_TYPE,
+                      SigstoreBundles.hint(options.key().publicKey()))));
     }
     out.write(ascii("{\"payloadType\":\"" + TYPE + "\",\"payload\":\""));
     out.write(Base64.getEncoder().encode(read(input)));
@@ -199,7 +206,7 @@ public final class DsseFormat extends JsonFormat {
 
   private JsonNode envelope(Path file) throws IOException {
     if (Files.size(file) > MAX_ENVELOPE) {
-      throw new FormatException("the envelope has over 23 MiB: verify it with cosign");
+      throw DetachedSignatures.unsupported("the envelope has over 23 MiB", "verify it with cosign");
     }
     JsonNode envelope;
     try (InputStream in = Files.newInputStream(file)) {
@@ -215,20 +222,18 @@ public final class DsseFormat extends JsonFormat {
       envelope = envelopeIn(envelope);
     }
     if (!field(envelope, "payloadType").asText().equals(TYPE)) {
-      throw new FormatException(
-          "only envelopes of the type "
-              + TYPE
-              + " are supported: verify this one with its own tool");
+      throw DetachedSignatures.unsupported(
+          "the envelope's type is not " + TYPE, "verify it with its own tool");
     }
     return envelope;
   }
 
   private static JsonNode envelopeIn(JsonNode bundle) {
     if (!SigstoreBundles.hasKnownVersion(bundle)) {
-      throw new FormatException(
-          "only sigstore bundles of version 0.3 are supported: verify this one with a sigstore client");
+      throw DetachedSignatures.unsupported(
+          "the sigstore bundle is not of version 0.3", "verify it with a sigstore client");
     }
-    if (bundle.has("messageSignature") || bundle.at("/dsseEnvelope/signatures").size() != 1) {
+    if (bundle.has("messageSignature") || bundle.at("/dsseEnvelope/signatures").size() > 1) {
       throw DetachedSignatures.bad("a sigstore bundle must have exactly one signature");
     }
     return bundle.path("dsseEnvelope");
@@ -253,9 +258,11 @@ public final class DsseFormat extends JsonFormat {
     } catch (FormatException other) {
       return Optional.empty();
     }
-    lines.add(0, lines.get(0).equals("predicate " + IMAGE_PREDICATE)
-        ? "the signature of each container image whose digest it lists; cosign does not check their names"
-        : "an in-toto statement, for a DSSE envelope; cosign 3 also takes it as the signature of any image that it lists");
+    lines.add(
+        0,
+        lines.get(0).equals("predicate " + IMAGE_PREDICATE)
+            ? "the signature of each container image whose digest it lists; cosign does not check their names"
+            : "an in-toto statement, for a DSSE envelope; cosign 3 also takes it as the signature of any image that it lists");
     lines.add(new String(statement, StandardCharsets.UTF_8));
     return Arrays.equals(message(statement), signingInput) ? Optional.of(lines) : Optional.empty();
   }

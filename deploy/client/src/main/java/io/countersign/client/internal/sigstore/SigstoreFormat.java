@@ -98,7 +98,8 @@ public final class SigstoreFormat implements FromDigest, RebuiltInput {
   public void attach(
       Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
       throws IOException {
-    ObjectNode bundle = JsonNodeFactory.instance.objectNode().put("mediaType", SigstoreBundles.MEDIA_TYPE);
+    ObjectNode bundle =
+        JsonNodeFactory.instance.objectNode().put("mediaType", SigstoreBundles.MEDIA_TYPE);
     bundle
         .putObject("verificationMaterial")
         .putObject("publicKey")
@@ -177,9 +178,9 @@ public final class SigstoreFormat implements FromDigest, RebuiltInput {
     }
     if (!SigstoreBundles.hasKnownVersion(bundle)
         || !bundle.at("/messageSignature/messageDigest/algorithm").asText().equals(HASH)) {
-      throw new FormatException(
-          "only sigstore bundles of version 0.3 with a SHA-256 message signature are supported:"
-              + " verify this one with a sigstore client");
+      throw DetachedSignatures.unsupported(
+          "the sigstore bundle is not of version 0.3 with a SHA-256 message signature",
+          "verify it with a sigstore client");
     }
     return bundle;
   }

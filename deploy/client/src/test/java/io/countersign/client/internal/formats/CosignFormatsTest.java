@@ -105,9 +105,12 @@ class CosignFormatsTest {
     assertThat(verify("\uFEFF" + bundle.replace("\":", "\"\r\n : "), KEY)).startsWith("good");
     rejects(WRONG_KEY, "another key", () -> verify(bundle, OTHER));
     rejects(BAD_SIGNATURE, "changed", () -> verify(bundle.replace("\"eyJf", "\"eyJg"), KEY));
-    rejects(BAD_SIGNATURE, "several", () -> verify(bundle + bundle, KEY));
+    rejects(INPUT, "several", () -> verify(bundle + bundle, KEY));
     rejects(BAD_SIGNATURE, "exactly one", () -> verify(bundle.replace("[{", "[{},{"), KEY));
-    rejects(BAD_SIGNATURE, "exactly one", () -> verify(bundle.replace("]}", "]},\"messageSignature\":{}"), KEY));
+    rejects(
+        BAD_SIGNATURE,
+        "exactly one",
+        () -> verify(bundle.replace("]}", "]},\"messageSignature\":{}"), KEY));
     rejects(INPUT, "version 0.3", () -> verify(bundle.replace("v0.3", "v0.9"), KEY));
     rejects(INPUT, "envelope already", () -> signed(BUNDLE, bundle));
   }
