@@ -70,6 +70,8 @@ must openssl crl -inform DER -in served.crl -noout
 lacks served.crl BEGIN
 cat sub.crl ca.crl >both.crl
 says 1 'holds further CRLs' cs ca crl --key sub -o both.crl
+cat served.crl served.crl >both.crl
+says 1 'holds further CRLs' cs ca crl --key sub -o both.crl
 
 # The database goes back to a copy. Files that show the last revocation are not replaced. Without them, the devices refuse to forget it, and give it back.
 database=$(find "$nodes/coordinator/" -type d -name ca)

@@ -246,5 +246,11 @@ class PeopleRingFileTest {
         .satisfies(
             maker ->
                 assertThat(maker.devices()).containsExactly(new AccessPolicy.Model("one", "")));
+
+    Path certificate = folder.resolve("maker.pem");
+    Files.writeString(certificate, Files.readString(certificate).repeat(2));
+    assertThatThrownBy(
+            () -> RingOfPeople.plan(folder, RingOfPeople.TEXT + makers.formatted("devices")))
+        .hasMessageContaining("has 2 certificates");
   }
 }

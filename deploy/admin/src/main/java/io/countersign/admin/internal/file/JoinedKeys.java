@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 public final class JoinedKeys {
   private static final Pattern LINE =
       Pattern.compile(
-          "(?md)^[ \\t\\xef\\xbb\\xbf]*+((?:ssh|ecdsa|sk)-\\S++[ \\t]++AAAA\\S++|RW[A-Za-z0-9+/]{54}(?!\\S))");
+          "(?<![^\\r\\n])[ \\t\\xef\\xbb\\xbf]*+((?:ssh|ecdsa|sk)-\\S++[ \\t]++AAAA\\S++|RW[A-Za-z0-9+/]{54}(?!\\S))");
 
   private JoinedKeys() {}
 

@@ -23,7 +23,7 @@ public final class CertificateReader {
           "(?m)(?:^[ \\t\\xef\\xbb\\xbf]++|(?<=-----)[ \\t\\xef\\xbb\\xbf]*+)(?=-----(?:BEGIN|END) )");
 
   private static final Pattern BOUNDARY =
-      Pattern.compile("(?m)^[^#\\r\\n]*?(?:BEGIN|END) CERTIFICATE-");
+      Pattern.compile("(?<![^\\r\\n])[^#\\r\\n]*?(?:BEGIN|END) CERTIFICATE-");
 
   private CertificateReader() {}
 

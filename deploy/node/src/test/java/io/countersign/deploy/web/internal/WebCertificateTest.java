@@ -71,6 +71,15 @@ class WebCertificateTest {
   }
 
   @Test
+  void readsEachOfJoinedFiles() throws Exception {
+    issue("chain", "key");
+    String chain = Files.readString(file("chain"));
+    Files.writeString(file("joined"), chain.strip() + chain + "\ufeff" + chain);
+    assertThat(PemIdentity.certificates(file("joined")))
+        .hasSize(3 * PemIdentity.certificates(file("chain")).size());
+  }
+
+  @Test
   void namesTheFaultyFile() throws Exception {
     issue("chain", "key");
     issue("other-chain", "other-key");

@@ -116,7 +116,7 @@ class VerifyFormsTest {
             one -> PublicKeyFile.pem("PUBLIC KEY", one.getEncoded()),
             one ->
                 "ssh-rsa " + Base64.getEncoder().encodeToString(SshEncoding.key(one)) + " a\n")) {
-      byte[] both = bytes(form.apply(other) + "\ufeff" + form.apply(publicKey));
+      byte[] both = bytes(form.apply(other).replace('\n', '\r') + "\ufeff" + form.apply(publicKey));
       assertThat(verify(DOCUMENT, signature, both)).isZero();
       assertThat(verify(CHANGED, signature, both)).isEqualTo(10);
       assertThat(
