@@ -28,6 +28,7 @@ public final class TokenChoice {
    * @param generate true to make the key if the token has none of that label
    */
   public TokenKey prove(String node, boolean generate) throws IOException {
+    TokenLogin.requirePlausible(pin, "the PIN's file");
     Token named = tokenOf(node);
     TokenProcess calls = new TokenProcess(named, pin, "");
     TokenKey key = calls.key(generate);

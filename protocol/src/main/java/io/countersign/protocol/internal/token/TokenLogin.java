@@ -56,7 +56,7 @@ record TokenLogin(Path directory, TokenKey key) {
     }
   }
 
-  private byte[] pin() throws TokenException {
+  byte[] pin() throws TokenException {
     byte[] text;
     try {
       Optional<FileAccess.Exposure> open = FileAccess.accessByOthers(pinFile());
@@ -72,16 +72,31 @@ record TokenLogin(Path directory, TokenKey key) {
     }
     // UTF-8 has neither of the bytes with which a UTF-16 file begins.
     boolean wide = text.length > 0 && (text[0] & 0xfe) == 0xfe;
-    return new String(text, wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-        .replace("\ufeff", "")
-        .lines()
-        .findFirst()
-        .filter(line -> !line.isEmpty())
-        .orElseThrow(
-            () ->
-                new TokenException(
-                    TokenProblem.WRONG_PIN, pinFile() + " has no PIN on its first line"))
-        .getBytes(StandardCharsets.UTF_8);
+    byte[] narrow =
+        wide ? new String(text, StandardCharsets.UTF_16).getBytes(StandardCharsets.UTF_8) : text;
+    // Latin-1 keeps every byte, so the token gets the PIN that it accepted at the enrolment.
+    byte[] pin =
+        new String(narrow, StandardCharsets.ISO_8859_1)
+            .replaceFirst("^\\xef\\xbb\\xbf", "")
+            .lines()
+            .findFirst()
+            .orElse("")
+            .getBytes(StandardCharsets.ISO_8859_1);
+    requirePlausible(pin, pinFile().toString());
+    return pin;
+  }
+
+  /** Refuses a PIN that would only cost a try. */
+  static void requirePlausible(byte[] pin, String file) throws TokenException {
+    if (pin.length == 0) {
+      throw new TokenException(TokenProblem.WRONG_PIN, file + " has no PIN on its first line");
+    }
+    for (byte one : pin) {
+      if (one == 0) {
+        throw new TokenException(
+            TokenProblem.WRONG_PIN, file + " has zero bytes, as UTF-16 does, and must be UTF-8");
+      }
+    }
   }
 
   private String refusedBy(String saved) {

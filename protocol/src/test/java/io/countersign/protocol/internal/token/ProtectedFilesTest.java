@@ -117,6 +117,28 @@ class ProtectedFilesTest {
   }
 
   @Test
+  void theNodeReadsAPinAsTheCommandDoes() throws IOException {
+    Token none = new Token("/none.so", Map.of(), "k", Map.of());
+    TokenLogin login = new TokenLogin(node, new TokenKey(none, "", TokenKey.SHA1, "00"));
+    String pin = "grün 7";
+    for (String end : List.of("", "\n", "\r\n", "\r", "\r\n\r\n")) {
+      for (String charset : List.of("UTF-8", "UTF-16LE", "UTF-16BE")) {
+        DurableFiles.replace(login.pinFile(), ("\ufeff" + pin + end).getBytes(charset));
+        assertThat(login.pin())
+            .isEqualTo(pin.getBytes(StandardCharsets.UTF_8))
+            .isEqualTo(SecretFile.firstLine(login.pinFile()));
+      }
+      DurableFiles.replace(login.pinFile(), (pin + end).getBytes(StandardCharsets.ISO_8859_1));
+      assertThat(login.pin()).isEqualTo(SecretFile.firstLine(login.pinFile()));
+    }
+    byte[] unmarked = pin.getBytes(StandardCharsets.UTF_16LE);
+    DurableFiles.replace(login.pinFile(), unmarked);
+    assertThatThrownBy(login::pin).hasMessageContaining("must be UTF-8");
+    assertThatThrownBy(() -> new TokenChoice(none, unmarked).prove("amber", false))
+        .hasMessageContaining("must be UTF-8");
+  }
+
+  @Test
   void theLastTryIsNeverUsed() {
     assertThatThrownBy(
             () -> TokenChild.requireTries(new Cryptoki.Token(0, "", "", "", "", 0x20000)))
