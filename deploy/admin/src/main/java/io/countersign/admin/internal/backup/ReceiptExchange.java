@@ -3,6 +3,7 @@ package io.countersign.admin.internal.backup;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.host.KeptReceipts;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
@@ -30,9 +31,6 @@ import io.countersign.protocol.internal.record.RingSites;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.net.http.HttpRequest;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -282,11 +280,7 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
   }
 
   private CopyReceipts kept() {
-    try {
-      return CopyReceipts.NONE.with(ring, Files.readAllLines(file(), StandardCharsets.ISO_8859_1));
-    } catch (IOException none) {
-      return CopyReceipts.NONE;
-    }
+    return new KeptReceipts(folder, ring).read();
   }
 
   private CopyReceipts keep(List<String> more) {
@@ -294,15 +288,12 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
     CopyReceipts all = before.with(ring, more);
     try {
       if (!all.texts().equals(before.texts())) {
-        PrivateFiles.replace(file(), String.join("\n", all.texts()) + "\n");
+        PrivateFiles.replace(
+            new KeptReceipts(folder, ring).file(), String.join("\n", all.texts()) + "\n");
       }
     } catch (IOException readOnly) {
       // The coordinator keeps them too.
     }
     return all;
-  }
-
-  private Path file() {
-    return folder.path().resolve("backup-receipts");
   }
 }

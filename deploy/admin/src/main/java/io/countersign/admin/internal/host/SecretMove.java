@@ -16,7 +16,6 @@ import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.token.ProtectedFiles;
 import io.countersign.protocol.internal.token.Protection;
@@ -230,7 +229,7 @@ public final class SecretMove {
     for (Path file : files) {
       Arrays.fill(SecretFile.read(file), (byte) 0);
     }
-    Path ceremony = new RingFolder(directory.resolve("../..").normalize()).ceremony();
+    Path ceremony = ringFolder().ceremony();
     require(
         !Files.exists(ceremony.resolve("seats").resolve(node())),
         node()
@@ -251,11 +250,14 @@ public final class SecretMove {
     }
   }
 
+  private RingFolder ringFolder() {
+    return new RingFolder(directory.resolve("../..").normalize());
+  }
+
   private void requireBackup(Ring ring) {
     require(
-        CopyState.all(ring).stream()
-            .anyMatch(copy -> copy.party().equals(node()) && copy.restorable()),
-        "%s has no current backup, and a lost token loses its shares: run 'countersign backup %s' and 'backup verify' first, or add --without-backup"
+        new KeptReceipts(ringFolder(), ring).confirmsCopyOf(node()),
+        "%s has no current backup with a receipt on this host, and a lost token loses its shares: run 'countersign backup %s' and 'backup verify' first, or add --without-backup"
             .formatted(node(), node()));
   }
 

@@ -46,7 +46,7 @@ public final class ProtectCommand implements Callable<Integer> {
 
   @Option(
       names = "--without-backup",
-      description = "Go on although the record lists no current backup of the device.")
+      description = "Go on although this host knows of no current backup of the device.")
   private boolean withoutBackup;
 
   @Override

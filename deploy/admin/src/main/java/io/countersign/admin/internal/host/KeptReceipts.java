@@ -1,0 +1,32 @@
+package io.countersign.admin.internal.host;
+
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.backup.CopyReceipts;
+import io.countersign.protocol.internal.backup.CopyState;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The receipts of backups that this machine has signed or seen. */
+public record KeptReceipts(RingFolder folder, Ring ring) {
+  public Path file() {
+    return folder.path().resolve("backup-receipts");
+  }
+
+  public CopyReceipts read() {
+    try {
+      return CopyReceipts.NONE.with(ring, Files.readAllLines(file(), StandardCharsets.ISO_8859_1));
+    } catch (IOException none) {
+      return CopyReceipts.NONE;
+    }
+  }
+
+  /** Returns true if a party has a current copy. The record lists one before its file exists. */
+  public boolean confirmsCopyOf(String party) {
+    CopyReceipts receipts = read();
+    return CopyState.all(ring).stream()
+        .anyMatch(copy -> copy.party().equals(party) && receipts.judge(ring, copy).restorable());
+  }
+}
