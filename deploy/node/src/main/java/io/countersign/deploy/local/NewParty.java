@@ -131,6 +131,7 @@ public final class NewParty implements SeatParty {
       String agent = agents.get(i).name();
       char[] pin = secret(keys.resolve(agent + ".pin"), random);
       Card.create(keys.resolve(agent + ".p12"), agent, pin, pairs.get(i));
+      ProtectedFiles.encryptInPlace(keys.resolve(agent + ".p12"));
       Arrays.fill(pin, '\0');
     }
   }

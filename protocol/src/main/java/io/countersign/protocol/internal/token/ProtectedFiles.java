@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -46,6 +47,18 @@ public final class ProtectedFiles {
   /** As {@link DurableFiles#replace}, encrypted if a token governs the file. */
   public static void replace(Path file, byte[] secret) throws IOException {
     DurableFiles.replace(file, stored(file, secret));
+  }
+
+  /** Encrypts a file that other code has written, if a token governs it. */
+  public static void encryptInPlace(Path file) throws IOException {
+    if (Protection.governing(file).isPresent() && !isEncrypted(file)) {
+      byte[] secret = Files.readAllBytes(file);
+      try {
+        replace(file, secret);
+      } finally {
+        Arrays.fill(secret, (byte) 0);
+      }
+    }
   }
 
   private static byte[] stored(Path file, byte[] secret) throws IOException {

@@ -9,6 +9,7 @@ import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.SecretPaths;
 import io.countersign.deploy.guard.BootClock;
 import io.countersign.deploy.guard.MarkFile;
 import io.countersign.deploy.local.NodeProcess;
@@ -21,6 +22,7 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.guard.Mark;
 import io.countersign.protocol.guard.Reading;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.token.ProtectedFiles;
 import io.countersign.protocol.internal.token.Protection;
 import io.countersign.protocol.internal.token.TokenChoice;
 import io.countersign.protocol.internal.token.TokenKey;
@@ -158,7 +160,27 @@ final class Restorer {
       settings.require(NodeConfigReader.readClient(conf).sources(), party.name());
       return List.of();
     }
-    return settings.require(NodeConfigReader.read(conf), party.name());
+    NodeConfig node = NodeConfigReader.read(conf);
+    List<String> outside = settings.require(node, party.name());
+    protect(staged, SecretPaths.of(node), listener);
+    return outside;
+  }
+
+  /** Encrypts the cards and PINs with unusual names, which only the settings show to be secret. */
+  static void protect(Path staged, List<Path> secrets, Listener listener) throws IOException {
+    if (Protection.of(staged).isEmpty()) {
+      return;
+    }
+    for (Path file : secrets) {
+      if (file.startsWith(staged.toAbsolutePath().normalize())) {
+        ProtectedFiles.encryptInPlace(file);
+      }
+      if (!ProtectedFiles.isEncrypted(file)) {
+        listener.progress(
+            "WARNING: %s stays a plain file: move it into the node's keys/, correct node.conf, and run 'countersign node protect'"
+                .formatted(file.getFileName()));
+      }
+    }
   }
 
   /** Checks the directory as its party would, and records the restore in its log. */

@@ -6,6 +6,7 @@ import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.internal.PartyKeys;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.token.ProtectedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +27,7 @@ public record MachineCards(Path keys) {
       Files.deleteIfExists(pinFile);
       char[] pin = PartyKeys.passphrase(new SecureRandom());
       try (ApproverCard card = CardLocation.of(cardFile).create(name, pin)) {
+        ProtectedFiles.encryptInPlace(cardFile);
         PartyKeys.secret(pinFile, pin);
         PrivateFiles.replace(enrolment, EnrolmentFile.signedBy(card, List.of(), now).text());
       } finally {

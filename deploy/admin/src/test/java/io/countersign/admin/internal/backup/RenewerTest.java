@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.host.KeptReceipts;
 import io.countersign.admin.internal.host.NodeSettings;
 import io.countersign.admin.internal.host.SecretMove;
 import io.countersign.admin.internal.join.Installation;
@@ -193,6 +194,12 @@ class RenewerTest {
             });
     unpacker.entry("keys/token.json", InputStream.nullInputStream());
     assertThat(restored.resolve("keys/token.json")).doesNotExist();
+    Path unusual = Files.writeString(restored.resolve("keys/pin.txt"), "1234");
+    Path outside = Files.writeString(hsm.resolve("bot.pin"), "1234");
+    List<String> warnings = new ArrayList<>();
+    Restorer.protect(restored, List.of(unusual, outside), warnings::add);
+    assertThat(ProtectedFiles.keyId(unusual)).contains(next.id());
+    assertThat(warnings).singleElement().asString().contains("bot.pin stays a plain file");
     token.withdraw();
     ProtectedFiles.forget();
     assertThat(ProtectedFiles.keyId(restored.resolve("keys/identity.pem"))).contains(next.id());
@@ -214,6 +221,17 @@ class RenewerTest {
     bringRecords();
     assertThat(renewer.renew(ring, NOW)).contains("only 1 of its cards", "--custodians");
     assertThat(files(vault)).containsExactly(name(0));
+  }
+
+  @Test
+  void aListedCopyCountsOnlyWithItsReceipt() throws Exception {
+    KeptReceipts kept = new KeptReceipts(folder(), ring);
+    assertThat(kept.confirmsCopyOf(NODE)).isFalse();
+
+    assertThat(renewer().renew(ring, NOW)).isEmpty();
+    assertThatThrownBy(() -> new ReceiptExchange(folder(), ring).confirmRenewed(confirmed.get(0)))
+        .hasMessageContaining("no coordinator took");
+    assertThat(kept.confirmsCopyOf(NODE)).isTrue();
   }
 
   @Test

@@ -3,12 +3,15 @@ package io.countersign.admin.internal.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.agent.internal.CardLocation;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.deploy.local.RenewedTls;
 import io.countersign.deploy.local.ThrowAwayRing;
+import io.countersign.deploy.tls.Secrets;
 import io.countersign.device.ShareVault;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.Passphrase;
@@ -29,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -200,6 +204,20 @@ class SecretMoveTest {
     assertThatThrownBy(() -> blank.orElseThrow().prove(move().node(), false))
         .hasMessageContaining("lacks");
     assertThat(disk()).isEqualTo(encrypted);
+  }
+
+  @Test
+  void aLaterCardAndALaterCertificateWorkUnderTheToken() throws Exception {
+    move().to(token("a"), false);
+    ProtectedFiles.forget();
+    NodeConfig config = NodeConfigReader.read(file("node.conf"));
+    RenewedTls.make(NodeKeys.Sources.of(config), Instant.now(), Duration.ofDays(1));
+    new MachineCards(file("keys")).enrol("bot", Instant.now());
+
+    Path card = file("keys/bot.card");
+    assertThat(ProtectedFiles.isEncrypted(card)).isTrue();
+    CardLocation.of(card).open("bot", Secrets.chars(file("keys/bot.pin"))).close();
+    assertWhole();
   }
 
   @Test
