@@ -15,6 +15,8 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
 import io.countersign.protocol.internal.text.Causes;
+import io.countersign.protocol.internal.token.TokenException;
+import io.countersign.protocol.internal.token.TokenProblem;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -37,6 +39,7 @@ public final class StandbyWatch {
   private static final Duration RETRY = Duration.ofSeconds(10);
 
   private static final Duration CONFIRM = Duration.ofMinutes(1);
+  private static final Duration TOKEN_CHECK = Duration.ofMinutes(5);
 
   /** The delivery of a receipt for the kept file, which returns any failure. */
   interface Confirmation {
@@ -63,6 +66,8 @@ public final class StandbyWatch {
   private Optional<Deadline> confirmed = Optional.empty();
   private String sourceProblem = "";
   private String keptProblem = "";
+  private String tokenProblem = "";
+  private Deadline tokenCheck;
 
   /**
    * @param downtime how long the device must be down without a break
@@ -90,6 +95,7 @@ public final class StandbyWatch {
     this.connect = connect;
     this.takeover = takeover;
     this.ticker = ticker;
+    this.tokenCheck = ticker.after(TOKEN_CHECK);
     this.restore = restore;
     this.folder = RingFolder.of(restore.home(), restore.ring());
     this.source = source;
@@ -132,11 +138,39 @@ public final class StandbyWatch {
       StandbyReport report = StandbyReport.watch(folder, header.copy());
       try (ProcessLock held = report.begin()) {
         Objects.requireNonNull(held);
-        awaitLoss(live, header, report);
-        restore.listener().progress(header.party() + " is down: taking over");
-        return restoreFrom(kept, replace);
+        while (true) {
+          awaitLoss(live, BackupFile.read(kept).header(), report);
+          restore.listener().progress(header.party() + " is down: taking over");
+          try {
+            return restoreFrom(kept, replace);
+          } catch (TokenException e) {
+            awaitToken(e);
+          }
+        }
       }
     }
+  }
+
+  /** Checks the standby's token now and then, so that a loss is known before a takeover. */
+  private void checkToken(String device) throws IOException {
+    if (restore.token().isPresent() && tokenCheck.hasPassed()) {
+      try {
+        restore.token().get().prove(device, /* generate= */ false);
+        tokenProblem = "";
+        tokenCheck = ticker.after(TOKEN_CHECK);
+      } catch (TokenException e) {
+        awaitToken(e);
+      }
+    }
+  }
+
+  /** Holds back the takeover. A refused PIN ends the watch, because the token counts each try. */
+  private void awaitToken(TokenException failure) throws TokenException {
+    if (failure.problem() == TokenProblem.WRONG_PIN || restore.token().isEmpty()) {
+      throw failure;
+    }
+    tokenProblem = "it cannot take over without its token: " + failure.getMessage();
+    tokenCheck = ticker.after(RETRY);
   }
 
   private Restore.Result restoreFrom(Path file, boolean replace)
@@ -151,6 +185,7 @@ public final class StandbyWatch {
     BackupHeader header = first;
     Optional<Deadline> due = Optional.empty();
     while (true) {
+      checkToken(first.party());
       boolean down = false;
       String unreachable = "";
       try {
@@ -169,7 +204,7 @@ public final class StandbyWatch {
                   .formatted(header.time())
               : "";
       Optional<String> problem =
-          Stream.of(unreachable, keptProblem, sourceProblem, overdue)
+          Stream.of(unreachable, tokenProblem, keptProblem, sourceProblem, overdue)
               .filter(one -> !one.isEmpty())
               .findFirst();
       if (problem.isEmpty() && confirmed.map(Deadline::hasPassed).orElse(true)) {
@@ -177,7 +212,9 @@ public final class StandbyWatch {
       }
       report.write(problem.orElse(""), restore.listener());
       due = down ? due.or(() -> Optional.of(ticker.after(downtime))) : Optional.empty();
-      if (keptProblem.isEmpty() && due.filter(Deadline::hasPassed).isPresent()) {
+      if (keptProblem.isEmpty()
+          && tokenProblem.isEmpty()
+          && due.filter(Deadline::hasPassed).isPresent()) {
         return;
       }
       ticker.sleep(POLL);

@@ -10,6 +10,10 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.internal.token.SoftToken;
+import io.countersign.protocol.internal.token.TokenChoice;
+import io.countersign.protocol.internal.token.TokenException;
+import io.countersign.protocol.internal.token.TokenProblem;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -44,6 +48,7 @@ class StandbyWatchTest {
   private final List<Long> confirmed = new ArrayList<>();
   private final List<Taken> taken = new ArrayList<>();
   private FakeTicker.Event duringTakeover = () -> {};
+  private Optional<TokenChoice> token = Optional.empty();
   private CustodianCards cards = new CustodianCards(List.of());
 
   @TempDir private Path home;
@@ -93,7 +98,8 @@ class StandbyWatchTest {
   private void watch() throws IOException, InterruptedException {
     BackupTrust trust =
         new BackupTrust(List.of(HotRing.RING.genesis().hex()), Optional.empty(), false);
-    Restore restore = new Restore(home, HotRing.RING.name(), trust, cards, List.of(), lines::add);
+    Restore restore =
+        new Restore(home, HotRing.RING.name(), trust, cards, List.of(), lines::add, token);
     new StandbyWatch(
             restore, source, DOWNTIME, unused -> live, this::restore, this::confirm, ticker)
         .takeOver(/* replace= */ true);
@@ -123,6 +129,26 @@ class StandbyWatchTest {
 
   private void expectProblemIn(int seconds, String problem) {
     ticker.in(seconds, () -> assertThat(HotRing.problem(folder)).contains(problem));
+  }
+
+  @Test
+  void aLostTokenIsReportedAndOnlyDelaysTheTakeover(@TempDir Path hsm) throws Exception {
+    SoftToken soft = SoftToken.in(hsm);
+    token = Optional.of(soft.choice());
+    ticker.in(5, soft::withdraw);
+    loseDeviceIn(245);
+    expectProblemIn(303, "cannot take over without its token");
+    ticker.in(308, soft::putBack);
+    duringTakeover =
+        () -> {
+          duringTakeover = () -> {};
+          throw new TokenException(TokenProblem.NO_ANSWER, "it hangs");
+        };
+
+    watch();
+
+    assertThat(taken).containsExactly(new Taken(370, 0, true));
+    assertThat(confirmed).contains(240L).doesNotContain(300L);
   }
 
   @Test
