@@ -76,7 +76,9 @@ final class DeviceErasure {
       }
     } catch (IOException e) {
       LOG.error(
-          "cannot record the erasure in the audit log of {}: {}", config.node(), Causes.of(e));
+          "cannot record the erasure in the audit log of {}: {}; then start it once more",
+          config.node(),
+          Causes.of(e));
     }
   }
 }

@@ -9,6 +9,7 @@ import io.countersign.device.DeviceErased;
 import io.countersign.device.DeviceHalted;
 import io.countersign.protocol.engine.ShareFileException;
 import io.countersign.protocol.internal.io.ClockBehind;
+import io.countersign.protocol.internal.token.TokenException;
 import io.countersign.protocol.log.LogDamaged;
 import io.countersign.protocol.log.LogInUse;
 import io.countersign.protocol.log.LogUnwritable;
@@ -23,6 +24,9 @@ public final class Failures {
 
   /** Returns the exit code for the first recognised exception in the cause chain. */
   public static NodeExit exitOf(Throwable failure) {
+    if (TokenException.caused(failure)) {
+      return NodeExit.UNAVAILABLE; // The next start waits for the token.
+    }
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof NodeStopException stop) {
         return stop.exit();

@@ -21,6 +21,7 @@ import io.countersign.protocol.internal.software.RunningBuild;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.log.LogException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -251,6 +252,7 @@ public final class NodeMain {
     try {
       return parts.open(config, keys, clock);
     } catch (IOException
+        | UncheckedIOException
         | io.countersign.agent.CardException
         | io.countersign.protocol.engine.ShareFileException e) {
       throw new NodeStopException(Failures.exitOf(e), Causes.of(e), e);

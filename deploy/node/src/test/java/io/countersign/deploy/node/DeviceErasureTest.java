@@ -3,9 +3,13 @@ package io.countersign.deploy.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.device.DeviceLog;
+import io.countersign.device.GuardRecords;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
+import io.countersign.protocol.internal.token.ProtectedFiles;
+import io.countersign.protocol.internal.token.Protection;
+import io.countersign.protocol.internal.token.SoftToken;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -50,6 +54,36 @@ class DeviceErasureTest {
     Files.createDirectories(file.resolveSibling(""));
     Files.writeString(file, text);
     return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
+  }
+
+  @Test
+  void onlyTheLogEntryNeedsTheToken(@TempDir Path hsm) throws Exception {
+    Path conf = file("node.conf", CONF);
+    file("guard/ERASED", "erased");
+    SoftToken token = SoftToken.in(hsm);
+    Protection.enrol(folder, token.choice(), "amber");
+    List<Path> left =
+        List.of(file("shares/a.continuity", "a"), file("keys/shares.passphrase", "b"));
+    for (Path secret : left) {
+      ProtectedFiles.encryptInPlace(secret);
+    }
+    Clock clock = Clock.systemUTC();
+    Path log = folder.resolve("log");
+    try (P256KeyPair pair = P256Keys.generate();
+        IdentitySigner identity = IdentitySigner.fromPem(pair.pkcs8Pem())) {
+      ProtectedFiles.create(folder.resolve("keys/identity.pem"), pair.pkcs8Pem());
+      DeviceLog.create(log, "amber", identity, clock);
+      ProtectedFiles.forget();
+      token.withdraw();
+      assertThat(NodeMain.run(conf, clock)).isEqualTo(NodeExit.ERASED.code());
+      assertThat(left).noneMatch(Files::exists);
+
+      token.putBack();
+      assertThat(NodeMain.run(conf, clock)).isEqualTo(NodeExit.ERASED.code());
+      assertThat(GuardRecords.completeErasing(log, "amber", identity, clock))
+          .as("the entry is still missing")
+          .isFalse();
+    }
   }
 
   @Test

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.guard.BeatPort;
 import io.countersign.protocol.internal.io.ClockBehind;
+import io.countersign.protocol.internal.token.TokenException;
+import io.countersign.protocol.internal.token.TokenProblem;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +18,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the mapping from failures to exit codes. */
 class FailuresTest {
+  @Test
+  void aTokenThatFailsDuringTheStartIsNoFaultOfTheDisk() {
+    TokenException gone = new TokenException(TokenProblem.ABSENT, "no token");
+    assertThat(Failures.exitOf(new UncheckedIOException(gone))).isEqualTo(NodeExit.UNAVAILABLE);
+  }
+
   @Test
   void aTakenPortOfTheHeartbeatIsUnavailableAndNoFaultOfTheDisk() throws IOException {
     try (DatagramChannel taken = DatagramChannel.open()) {
