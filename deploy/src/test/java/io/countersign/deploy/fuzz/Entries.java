@@ -8,6 +8,7 @@ import io.countersign.client.internal.link.JoseParts;
 import io.countersign.client.internal.link.MirrorParts;
 import io.countersign.protocol.internal.link.LayerParts;
 import io.countersign.protocol.internal.link.SuiteParts;
+import io.countersign.protocol.internal.token.ProtectionParts;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -59,6 +60,7 @@ public final class Entries {
     ALL.put("signatures", SignatureFiles::parts);
     ALL.put("ssh", SshInputs::parts);
     ALL.put("statements", Statements::parts);
+    ALL.put("token-files", ProtectionParts::parts);
   }
 
   private Entries() {}
