@@ -316,7 +316,7 @@ final class PartyContent {
     }
   }
 
-  private static void visitAccounts(Path folder, Archive.Visitor visitor) throws IOException {
+  private void visitAccounts(Path folder, Archive.Visitor visitor) throws IOException {
     String prefix = ConsoleFolder.NAME + "/";
     visitor.entry(prefix, InputStream.nullInputStream());
     for (String name : new ConsoleFolder(folder).filesToBackUp()) {
@@ -326,7 +326,15 @@ final class PartyContent {
     }
   }
 
-  private static void visitFile(String name, Path file, Archive.Visitor visitor)
+  /**
+   * Returns true if only the operator can have chosen a file's token. A node could write a
+   * token.json into a subdirectory, whose library would then run with all secrets of the host.
+   */
+  private boolean mayNeedToken(String name, Path file) {
+    return ProtectedFiles.isSecret(name) || file.resolve("../..").normalize().equals(directory);
+  }
+
+  private void visitFile(String name, Path file, Archive.Visitor visitor)
       throws IOException {
     PushbackInputStream in;
     try {
@@ -337,7 +345,7 @@ final class PartyContent {
     try (in) {
       byte[] start = in.readNBytes(START_BYTES);
       in.unread(start);
-      if (!ProtectedFiles.isEncrypted(ByteBuffer.wrap(start))) {
+      if (!ProtectedFiles.isEncrypted(ByteBuffer.wrap(start)) || !mayNeedToken(name, file)) {
         visitor.entry(name, in);
         return;
       }

@@ -207,6 +207,19 @@ class RenewerTest {
   }
 
   @Test
+  void aTokenThatOnlyASubdirectoryNamesIsNeverCalled(@TempDir Path hsm) throws Exception {
+    Path log = folder().node(NODE).config().resolveSibling("log");
+    SoftToken token = SoftToken.in(hsm.resolve("other"));
+    Protection unused = Protection.enrol(log, token.choice(), NODE);
+    ProtectedFiles.create(
+        Files.createDirectory(log.resolve("keys")).resolve("identity.pem"), new byte[] {1});
+    ProtectedFiles.forget();
+    token.withdraw();
+
+    assertThat(renewer().renew(ring, NOW)).isEmpty();
+  }
+
+  @Test
   void noFileIsEncryptedToARevokedCard() throws Exception {
     Renewer renewer = renewer();
     sign(RingChange.of(ring).revoke("ben"));
