@@ -3,6 +3,7 @@ package io.countersign.deploy.review.internal;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
@@ -22,7 +23,8 @@ final class UnlockReview {
               "Each keeps its share open until it stops or disarms. Signing still needs approvals.");
       case Custody.Storage.REQUEST ->
           page.note(
-              "Each opens its share only for a pending resharing or changed cards, for at most an hour.");
+              "Each opens its share only for a pending resharing or changed cards, for at most an hour"
+ + (Feature.HOLDS_FOR_NEW_DEVICES.in(ring.formatVersion()) ? ", or three days if the resharing has a new device." : "."));
       default -> page.note("Each then stores its share under its passphrase, as the record says.");
     }
     if (!document.order().isEmpty()) {

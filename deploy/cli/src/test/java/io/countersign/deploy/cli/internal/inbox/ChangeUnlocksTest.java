@@ -14,6 +14,7 @@ import io.countersign.deploy.client.internal.CardConnection;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
@@ -89,6 +90,27 @@ class ChangeUnlocksTest {
                   .distinct())
           .containsExactly(bound, change.id().hex());
     }
+  }
+
+  @Test
+  void theSheetOfAnUnlockNamesTheLongestOpening() {
+    TestPeople people = new TestPeople(MADE);
+    RingChange change = people.handOver(ring, "ada", "bob", "cy");
+    change.custody(all -> all.withUnlock("main", Custody.Storage.REQUEST));
+    people.take(ring, change);
+    assertThat(unlockSheet()).contains("at most an hour.");
+
+    people.upgrade(ring, 6);
+    assertThat(unlockSheet()).contains("three days");
+  }
+
+  private String unlockSheet() {
+    Octets content = UnlockDocument.of(ring, "main", DEVICES, "ab".repeat(32)).encode();
+    SignedRequest signed =
+        TestPurposes.request(
+            MADE, "main", UnlockDocument.PURPOSE, "unlock", content.toByteArray(), Instant.now());
+    return String.join(" ", Review.of(ring, signed.request(), content, /* full= */ true).lines())
+        .replaceAll("[\\s|]+", " ");
   }
 
   private List<String> records(ApproverCard card) {
