@@ -25,5 +25,7 @@ await_renewed
 
 lose_and_restore fra ams
 confirm_restore fra ams
+unlock_main
+check_restore
 require_followed
 count_the_year

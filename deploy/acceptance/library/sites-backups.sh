@@ -57,8 +57,8 @@ lose_and_restore() {
     admit "$site"
     send ada team.welcome "$site"
     follow 'tar -x' "$site"
-    begin 'backup restore *' "$site"
-    finish 'backup restore *' "$site" 4
+    begin 'backup restore fetched' "$site"
+    finish 'backup restore fetched' "$site" 4
     send "$site" restore.request ben cy
     follow 'backup release'
     for person in ben cy; do
@@ -78,6 +78,9 @@ confirm_restore() {
   ! has_line upgrade-records "$(output 'restore confirm' ada)" || fail "the new shares leave the lost disk useful"
   follow '&& rm' "$@"
   await_renewed
+}
+
+check_restore() {
   sign_and_verify
   follow 'countersign status'
   stage "the ring signs, and renews its backups again"

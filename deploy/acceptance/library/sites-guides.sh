@@ -93,6 +93,7 @@ back_up_and_restore() {
   start_renewal
   lose_and_restore fra
   confirm_restore fra
+  check_restore
 }
 
 is_down() { [ "$(status | jq -r --arg name "$1" '.devices[] | select(.name == $name).state')" = down ] || ! sleep 3; }
