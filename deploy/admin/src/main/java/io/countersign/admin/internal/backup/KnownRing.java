@@ -114,10 +114,26 @@ final class KnownRing {
   /** Returns the ring by this machine's records, without asking a coordinator. */
   static Optional<Ring> offline(RingFolder folder) throws IOException {
     Optional<KnownRing> known = firstRecord(folder).map(KnownRing::new);
+    if (known.isEmpty()) {
+      known = ofAnyNode(folder);
+    }
     if (known.isPresent()) {
       known.get().addStored(folder, Listener.SILENT);
     }
     return known.map(KnownRing::ring);
+  }
+
+  /** Returns record 0 from a node's directory, the only place in which a site's host has it. */
+  private static Optional<KnownRing> ofAnyNode(RingFolder folder) {
+    for (String node : folder.nodeNames()) {
+      try {
+        Path first = folder.node(node).path().resolve(PartyContent.RECORD);
+        return Optional.of(new KnownRing(TextFile.line(first, Jws.MAX_CHARS)));
+      } catch (EvidenceException | IOException damaged) {
+        // Another node has the same record.
+      }
+    }
+    return Optional.empty();
   }
 
   private void addStored(RingFolder folder, Listener listener) throws IOException {

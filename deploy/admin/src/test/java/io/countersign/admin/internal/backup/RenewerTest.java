@@ -259,6 +259,7 @@ class RenewerTest {
 
   @Test
   void theHostReportsAMissingStoreAndAStoppedProcess() throws Exception {
+    Files.delete(folder().record()); // A site's host has records only in its nodes' directories.
     assertThat(Renewal.finding(folder()).orElseThrow().text()).contains("no store");
     assertThatThrownBy(() -> Renewal.configure(folder(), Optional.empty(), Optional.empty()))
         .hasMessageContaining("add --via");
