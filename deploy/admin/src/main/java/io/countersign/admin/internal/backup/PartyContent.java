@@ -334,8 +334,7 @@ final class PartyContent {
     return ProtectedFiles.isSecret(name) || file.resolve("../..").normalize().equals(directory);
   }
 
-  private void visitFile(String name, Path file, Archive.Visitor visitor)
-      throws IOException {
+  private void visitFile(String name, Path file, Archive.Visitor visitor) throws IOException {
     PushbackInputStream in;
     try {
       in = new PushbackInputStream(Files.newInputStream(file), START_BYTES);

@@ -9,6 +9,7 @@ import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Software;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.token.TokenChoice;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -91,14 +92,40 @@ public record Restore(
         });
   }
 
+  /**
+   * Returns the files without the earlier ones of a renewing backup. A host that is lost during a
+   * renewal leaves two in its store.
+   */
+  static List<BackupFile> withoutPredecessors(List<BackupFile> files, Listener listener) {
+    List<BackupFile> newest = new ArrayList<>();
+    for (BackupFile file : files) {
+      if (files.stream().anyMatch(other -> renews(other.header(), file.header()))) {
+        listener.progress(file.path() + " is left out, because a later file renews it");
+      } else {
+        newest.add(file);
+      }
+    }
+    return newest;
+  }
+
+  private static boolean renews(BackupHeader later, BackupHeader earlier) {
+    return later.party().equals(earlier.party())
+        && later.copy().startsWith(RenewingBackups.ID_PREFIX)
+        && earlier.copy().startsWith(RenewingBackups.ID_PREFIX)
+        && (later.record() == earlier.record()
+            ? later.created() > earlier.created()
+            : later.record() > earlier.record());
+  }
+
   /** Verifies the backups, and runs a step while no other restore of the ring runs. */
   private Result locked(List<Path> backups, boolean formerKeys, Step step)
       throws IOException, InterruptedException {
     if (backups.isEmpty()) {
       throw new AdminException(Reason.LOCAL, "name the backups to restore");
     }
-    List<BackupFile> files = BackupFile.read(backups);
-    KnownRing known = KnownRing.of(home, ring, trust, files, formerKeys, listener);
+    List<BackupFile> given = BackupFile.read(backups);
+    KnownRing known = KnownRing.of(home, ring, trust, given, formerKeys, listener);
+    List<BackupFile> files = withoutPredecessors(given, listener);
     if (names(files).stream().distinct().count() < files.size()) {
       throw new AdminException(
           Reason.LOCAL, "two of the backups are of the same member: name only its newest");

@@ -220,6 +220,18 @@ class RenewerTest {
   }
 
   @Test
+  void aRestoreTakesTheLaterFileOfAnInterruptedRenewal() throws Exception {
+    Renewer renewer = renewer();
+    assertThat(renewer.renew(ring, NOW)).isEmpty();
+    storeAnswers("rm*) exit 1;;");
+    assertThat(renewer.renew(ring, TOMORROW)).contains("exits with 1");
+    List<BackupFile> both =
+        BackupFile.read(files(vault).stream().sorted().map(vault::resolve).toList());
+
+    assertThat(Restore.withoutPredecessors(both, Listener.SILENT)).containsExactly(both.get(1));
+  }
+
+  @Test
   void noFileIsEncryptedToARevokedCard() throws Exception {
     Renewer renewer = renewer();
     sign(RingChange.of(ring).revoke("ben"));

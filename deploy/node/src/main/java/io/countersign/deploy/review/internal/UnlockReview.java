@@ -24,7 +24,9 @@ final class UnlockReview {
       case Custody.Storage.REQUEST ->
           page.note(
               "Each opens its share only for a pending resharing or changed cards, for at most an hour"
- + (Feature.HOLDS_FOR_NEW_DEVICES.in(ring.formatVersion()) ? ", or three days if the resharing has a new device." : "."));
+                  + (Feature.HOLDS_FOR_NEW_DEVICES.in(ring.formatVersion())
+                      ? ", or three days if the resharing has a new device."
+                      : "."));
       default -> page.note("Each then stores its share under its passphrase, as the record says.");
     }
     if (!document.order().isEmpty()) {
