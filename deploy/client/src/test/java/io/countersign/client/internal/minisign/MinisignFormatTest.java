@@ -17,8 +17,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
 import org.bouncycastle.crypto.signers.Ed25519Signer;
 import org.bouncycastle.util.Arrays;
@@ -65,6 +67,28 @@ class MinisignFormatTest {
     assertThat(MinisignFormat.isCommentFor(second, KEY, result)).isFalse();
     assertThat(signing("another").subject()).isNotEqualTo(signing(COMMENT).subject());
     assertThat(signing("another").isResult(result)).isFalse();
+  }
+
+  @Test
+  void anImportedKeyKeepsItsIdInSignatures() throws IOException {
+    SigningKey key =
+        new SigningKey(
+            "main", KEY, List.of("document"), Instant.EPOCH, Optional.of("0102030405060708"));
+    FormatSigning signing =
+        new FormatSigning(
+            new FileFormat("minisign", SignatureAlgorithm.ED25519, List.of(), Map.of()),
+            key,
+            Files.writeString(folder.resolve("app"), "app"),
+            Instant.EPOCH);
+    Prepared prepared = signing.prepare();
+    byte[] first = sign(prepared.content());
+    byte[] second =
+        sign(Arrays.concatenate(first, prepared.state(Prepared.COMMENT).getBytes(UTF_8)));
+    Path result = folder.resolve("app.minisig");
+    signing.attach(prepared, Octets.of(Arrays.concatenate(first, second)), result);
+
+    assertThat(Base64.getDecoder().decode(Files.readAllLines(result).get(1)))
+        .startsWith('E', 'D', 8, 7, 6, 5, 4, 3, 2, 1);
   }
 
   @Test
