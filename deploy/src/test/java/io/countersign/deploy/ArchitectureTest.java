@@ -253,7 +253,7 @@ class ArchitectureTest {
         words(
             """
             internal.io internal.net internal.text time time.internal log
-            internal.ed25519 thresholdrsa engine.internal internal.token engine
+            internal.ed25519 thresholdrsa engine.internal engine.internal.token engine
             internal.x509 internal.ssh internal.inventory internal.sealed internal.software
             evidence.internal.form evidence.internal.key evidence.internal.request evidence.internal
             evidence.internal.manufacturer evidence.internal.delegation evidence.internal.oidc

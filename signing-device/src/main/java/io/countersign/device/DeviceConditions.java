@@ -1,10 +1,10 @@
 package io.countersign.device;
 
 import io.countersign.device.internal.check.PauseFile;
+import io.countersign.protocol.engine.internal.token.TokenState;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.DeviceCondition;
-import io.countersign.protocol.internal.token.TokenState;
 import io.countersign.protocol.log.Restoration;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.util.ArrayList;

@@ -2,7 +2,7 @@ package io.countersign.device;
 
 import io.countersign.device.internal.check.PauseFile;
 import io.countersign.protocol.engine.VaultKey;
-import io.countersign.protocol.internal.token.TokenState;
+import io.countersign.protocol.engine.internal.token.TokenState;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
 import java.nio.file.Path;

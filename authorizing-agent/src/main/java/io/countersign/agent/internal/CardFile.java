@@ -1,11 +1,11 @@
 package io.countersign.agent.internal;
 
 import io.countersign.agent.CardException;
+import io.countersign.protocol.engine.internal.token.ProtectedFiles;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.io.KeyStores;
 import io.countersign.protocol.internal.text.Causes;
-import io.countersign.protocol.internal.token.ProtectedFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

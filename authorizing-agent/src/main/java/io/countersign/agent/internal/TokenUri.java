@@ -2,8 +2,8 @@ package io.countersign.agent.internal;
 
 import io.countersign.agent.CardException;
 import io.countersign.protocol.engine.internal.Cryptoki;
+import io.countersign.protocol.engine.internal.token.Token;
 import io.countersign.protocol.internal.text.Printable;
-import io.countersign.protocol.internal.token.Token;
 import java.io.File;
 import java.net.URLDecoder;
 import java.net.URLEncoder;

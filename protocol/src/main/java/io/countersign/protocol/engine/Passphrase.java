@@ -1,6 +1,6 @@
 package io.countersign.protocol.engine;
 
-import io.countersign.protocol.internal.token.ProtectedFiles;
+import io.countersign.protocol.engine.internal.token.ProtectedFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package io.countersign.protocol.thresholdrsa;
 
+import io.countersign.protocol.internal.ed25519.Ed25519Secret;
 import io.countersign.protocol.internal.ed25519.Scalars;
 import java.math.BigInteger;
 import java.security.spec.RSAPrivateCrtKeySpec;

@@ -1,10 +1,10 @@
 package io.countersign.coordinator.internal.assessment;
 
+import io.countersign.protocol.engine.internal.token.TokenProblem;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.internal.node.DeviceToken;
-import io.countersign.protocol.internal.token.TokenProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

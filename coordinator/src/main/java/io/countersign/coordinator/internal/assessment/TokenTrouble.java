@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.assessment;
 
+import io.countersign.protocol.engine.internal.token.TokenProblem;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.internal.token.TokenProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

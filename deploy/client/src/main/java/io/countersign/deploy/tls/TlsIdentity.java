@@ -1,9 +1,9 @@
 package io.countersign.deploy.tls;
 
 import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.engine.internal.token.ProtectedFiles;
+import io.countersign.protocol.engine.internal.token.TokenException;
 import io.countersign.protocol.internal.io.KeyStores;
-import io.countersign.protocol.internal.token.ProtectedFiles;
-import io.countersign.protocol.internal.token.TokenException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,13 +1,12 @@
 package io.countersign.deploy.node;
 
-import io.countersign.client.internal.Ticker;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.internal.SecretPaths;
 import io.countersign.deploy.systemd.internal.Readiness;
 import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.engine.internal.token.ProtectedFiles;
+import io.countersign.protocol.engine.internal.token.TokenException;
 import io.countersign.protocol.internal.text.Causes;
-import io.countersign.protocol.internal.token.ProtectedFiles;
-import io.countersign.protocol.internal.token.TokenException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -31,7 +30,7 @@ final class TokenWait {
         reported = problem;
       }
       try {
-        Ticker.SYSTEM.sleep(TokenWatch.RETRY);
+        Thread.sleep(TokenWatch.RETRY.toMillis());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         throw new NodeStopException(NodeExit.UNAVAILABLE, problem, e);

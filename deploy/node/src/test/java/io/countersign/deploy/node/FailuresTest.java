@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.guard.BeatPort;
+import io.countersign.protocol.engine.internal.token.TokenException;
+import io.countersign.protocol.engine.internal.token.TokenProblem;
 import io.countersign.protocol.internal.io.ClockBehind;
-import io.countersign.protocol.internal.token.TokenException;
-import io.countersign.protocol.internal.token.TokenProblem;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;

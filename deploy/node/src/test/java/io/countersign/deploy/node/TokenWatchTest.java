@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.engine.Passphrase;
-import io.countersign.protocol.internal.token.ProtectedFiles;
-import io.countersign.protocol.internal.token.Protection;
-import io.countersign.protocol.internal.token.SoftToken;
-import io.countersign.protocol.internal.token.TokenException;
-import io.countersign.protocol.internal.token.TokenProblem;
+import io.countersign.protocol.engine.internal.token.ProtectedFiles;
+import io.countersign.protocol.engine.internal.token.Protection;
+import io.countersign.protocol.engine.internal.token.SoftToken;
+import io.countersign.protocol.engine.internal.token.TokenException;
+import io.countersign.protocol.engine.internal.token.TokenProblem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,7 +1,7 @@
 package io.countersign.protocol.internal.node;
 
-import io.countersign.protocol.internal.token.TokenProblem;
-import io.countersign.protocol.internal.token.TokenState;
+import io.countersign.protocol.engine.internal.token.TokenProblem;
+import io.countersign.protocol.engine.internal.token.TokenState;
 import io.countersign.protocol.wire.DeviceProtocol.AlarmCount;
 import java.util.ArrayList;
 import java.util.List;

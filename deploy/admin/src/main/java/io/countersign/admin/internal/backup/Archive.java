@@ -1,10 +1,10 @@
 package io.countersign.admin.internal.backup;
 
 import io.countersign.deploy.local.PrivateFiles;
+import io.countersign.protocol.engine.internal.token.ProtectedFiles;
+import io.countersign.protocol.engine.internal.token.Protection;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.internal.io.FileAccess;
-import io.countersign.protocol.internal.token.ProtectedFiles;
-import io.countersign.protocol.internal.token.Protection;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -2,9 +2,9 @@ package io.countersign.admin.internal.host;
 
 import io.countersign.deploy.guard.Destruction;
 import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.engine.internal.token.ProtectedFiles;
+import io.countersign.protocol.engine.internal.token.Protection;
 import io.countersign.protocol.internal.io.DurableFiles;
-import io.countersign.protocol.internal.token.ProtectedFiles;
-import io.countersign.protocol.internal.token.Protection;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.countersign.admin.internal.site;
 
 import io.countersign.admin.AdminException;
 import io.countersign.deploy.local.internal.SystemPlace;
-import io.countersign.protocol.internal.token.Token;
+import io.countersign.protocol.engine.internal.token.Token;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;

@@ -2,7 +2,7 @@ package io.countersign.admin.internal.site;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.protocol.internal.token.Token;
+import io.countersign.protocol.engine.internal.token.Token;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

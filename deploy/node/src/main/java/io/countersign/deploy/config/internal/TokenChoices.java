@@ -2,7 +2,7 @@ package io.countersign.deploy.config.internal;
 
 import io.countersign.agent.internal.TokenUri;
 import io.countersign.deploy.tls.Secrets;
-import io.countersign.protocol.internal.token.TokenChoice;
+import io.countersign.protocol.engine.internal.token.TokenChoice;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

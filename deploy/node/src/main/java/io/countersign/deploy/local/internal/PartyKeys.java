@@ -6,7 +6,7 @@ import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.engine.SecretFile;
-import io.countersign.protocol.internal.token.ProtectedFiles;
+import io.countersign.protocol.engine.internal.token.ProtectedFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;

@@ -6,7 +6,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.TokenOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
-import io.countersign.protocol.internal.token.TokenKey;
+import io.countersign.protocol.engine.internal.token.TokenKey;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

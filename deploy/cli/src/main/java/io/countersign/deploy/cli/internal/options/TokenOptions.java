@@ -6,7 +6,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.TokenChoices;
-import io.countersign.protocol.internal.token.TokenChoice;
+import io.countersign.protocol.engine.internal.token.TokenChoice;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;

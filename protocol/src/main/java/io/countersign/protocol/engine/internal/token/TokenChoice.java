@@ -1,4 +1,4 @@
-package io.countersign.protocol.internal.token;
+package io.countersign.protocol.engine.internal.token;
 
 import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;

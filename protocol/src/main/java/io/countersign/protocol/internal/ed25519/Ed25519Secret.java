@@ -1,7 +1,5 @@
-package io.countersign.protocol.thresholdrsa;
+package io.countersign.protocol.internal.ed25519;
 
-import io.countersign.protocol.internal.ed25519.Point;
-import io.countersign.protocol.internal.ed25519.Scalars;
 import java.math.BigInteger;
 import org.bouncycastle.crypto.digests.SHA512Digest;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
@@ -13,12 +11,12 @@ import org.bouncycastle.util.Arrays;
  *
  * <p>Secrets: the scalar, which cannot be wiped.
  */
-record Ed25519Secret(BigInteger scalar, Point publicKey) {
+public record Ed25519Secret(BigInteger scalar, Point publicKey) {
   /**
    * Expands a seed. The library derives the public key by itself, so a sharing of a wrong scalar
    * fails its check.
    */
-  static Ed25519Secret of(byte[] seed) {
+  public static Ed25519Secret of(byte[] seed) {
     byte[] key = new byte[Point.BYTES];
     Ed25519.generatePublicKey(seed, 0, key, 0);
     SHA512Digest digest = new SHA512Digest();

@@ -1,4 +1,4 @@
-package io.countersign.protocol.internal.token;
+package io.countersign.protocol.engine.internal.token;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

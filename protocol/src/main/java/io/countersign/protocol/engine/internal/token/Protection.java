@@ -1,4 +1,4 @@
-package io.countersign.protocol.internal.token;
+package io.countersign.protocol.engine.internal.token;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;

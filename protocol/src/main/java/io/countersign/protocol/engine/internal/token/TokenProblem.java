@@ -1,4 +1,4 @@
-package io.countersign.protocol.internal.token;
+package io.countersign.protocol.engine.internal.token;
 
 /** A reason why a token does not serve its node. */
 public enum TokenProblem {

@@ -5,6 +5,6 @@
  * library.
  */
 @NullMarked
-package io.countersign.protocol.internal.token;
+package io.countersign.protocol.engine.internal.token;
 
 import org.jspecify.annotations.NullMarked;
