@@ -37,10 +37,8 @@ public final class CryptokiSession implements AutoCloseable {
   private static final long CKA_VALUE_LEN = 0x161;
   private static final long CKA_EXTRACTABLE = 0x162;
   private static final long CKA_PRIVATE = 2;
-  private static final long CKA_ENCRYPT = 0x104;
   private static final long CKA_DECRYPT = 0x105;
   private static final long CKA_SIGN = 0x108;
-  private static final long CKA_VERIFY = 0x10a;
   private static final long CKA_MODULUS = 0x120;
   private static final long CKA_MODULUS_BITS = 0x121;
   private static final long CKA_PUBLIC_EXPONENT = 0x122;
@@ -165,7 +163,10 @@ public final class CryptokiSession implements AutoCloseable {
     require(module.call(Call.DESTROY_OBJECT, handle, word(object)));
   }
 
-  /** Generates a lasting RSA key that decrypts, and cannot leave the token. */
+  /**
+   * Generates a lasting RSA key that decrypts, and cannot leave the token. The public key's uses are
+   * left to the token, because tpm2-pkcs11 refuses one that encrypts and does not verify.
+   */
   public void generateRsa(String label, byte[] id, int bits) {
     byte[] name = label.getBytes(StandardCharsets.UTF_8);
     Map<Long, Object> shown =
@@ -176,10 +177,6 @@ public final class CryptokiSession implements AutoCloseable {
             name,
             CKA_ID,
             id,
-            CKA_ENCRYPT,
-            true,
-            CKA_VERIFY,
-            false,
             CKA_MODULUS_BITS,
             bits,
             CKA_PUBLIC_EXPONENT,
