@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # No single loss ends a ring of sites. Each party in its record is stopped, put back from an old copy, and loses its files; last, the
 # coordinator's site is destroyed. Each time, status or that host's doctor must name it, unless it did no harm, and the printed cures
-# must end with every key working. There are no backups.
+# must end with every key working. A device also loses its token. There are no backups.
 #
 #   mishaps.sh           one party of each role
 #   mishaps.sh all       every party
@@ -15,6 +15,8 @@
 . "$(dirname "$0")/../library/sites-parties.sh"
 # shellcheck source=../library/sites-cures.sh
 . "$(dirname "$0")/../library/sites-cures.sh"
+# shellcheck source=../library/sites-softhsm.sh
+. "$(dirname "$0")/../library/sites-softhsm.sh"
 # shellcheck source=../library/sites-mishaps.sh
 . "$(dirname "$0")/../library/sites-mishaps.sh"
 page_read "$page"
@@ -33,6 +35,7 @@ for party in "${parties[@]}"; do
   next_is_in_part || continue
   # A card file differs from its old copy only once it has been replaced.
   if [[ $party == *' card' ]]; then mishaps=(stopped gone old); else mishaps=(stopped old gone); fi
+  [[ $party != *' device' ]] || mishaps+=(token)
   row "${party% *}" "${party#* }" "${mishaps[@]}"
 done
 [[ ! " ${*:-all} " =~ \ (all|site)\  ]] || ! next_is_in_part || row fra-coordinator coordinator destroyed

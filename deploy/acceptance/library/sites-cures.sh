@@ -28,6 +28,7 @@ host_of() {
 type_step() {
   local command=$2 word file status=0
   command=${command//CARD/$1.card} command=${command//CONNECTION/team.connection}
+  [[ $command != *PINFILE* ]] || command=${command//URI/$(token_uri spare)} command=${command//PINFILE/token.pin}
   [[ $command != *WORDS* ]] || command=${command//WORDS/\"$(cat "$work/words")\"}
   for file in "$work"/carried/*; do
     [ ! -f "$file" ] || [[ $command != *"${file##*/}"* && $file != *.unlock ]] || on "user@$1" "cat >${file##*/}" <"$file"

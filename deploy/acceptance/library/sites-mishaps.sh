@@ -11,6 +11,16 @@ files_of() {
 }
 is_node() { [[ $1 != requester && $1 != *card ]]; }
 
+# lose_token NAME HOST: puts the stopped device under a token, and wipes that. A spare token is ready for the cure.
+lose_token() {
+  install_softhsm "$2"
+  on "$2" 'rm -rf /var/lib/softhsm/tokens/*'
+  new_token "$2" first
+  new_token "$2" spare
+  typed "$2" "sudo countersign node protect $1 --token $(token_uri first) --token-pin-file token.pin --without-backup"
+  wipe_token "$2" first
+}
+
 # cause_mishap NAME ROLE MISHAP HOST. The old copy is the one made when the party was stopped; all keys have been used since.
 cause_mishap() {
   local files
@@ -20,6 +30,7 @@ cause_mishap() {
     stopped) on "$4" "rm -rf /root/old && cp -a $files /root/old" ;;
     old) on "$4" "rm -r $files && cp -a /root/old $files" ;;
     gone) on "$4" "rm -r $files" ;;
+    token) lose_token "$1" "$4" ;;
     destroyed) host_destroy "$4" && host_new "$4" template && return ;;
   esac
   [ "$3" = stopped ] || ! is_node "$2" || on "$4" "systemctl start countersign@$1" 2>/dev/null || true
@@ -50,7 +61,7 @@ finding_on() {
 cell() {
   local host finding conditions='^never$' person
   host=$(host_of "$1")
-  [[ ! $3 =~ gone|destroyed ]] || conditions='lost|gone'
+  [[ ! $3 =~ gone|token|destroyed ]] || conditions='lost|gone'
   approvers=()
   for person in ben cy dee; do [ "$person" = "$1" ] || [ ${#approvers[@]} -eq 2 ] || approvers+=("$person"); done
   cause_mishap "$1" "$2" "$3" "$host"
@@ -62,6 +73,13 @@ cell() {
   # A person's card must count again. Ada's does not count for her own requests.
   [[ $2 != *card || $1 == ada ]] || approvers[0]=$1
   use_every_key "$1-$3-$SECONDS"
+  [ "$3" != token ] || drop_token "$1" "$host"
+}
+# drop_token NAME HOST: the cure must have used the spare token. Later cells start without one, as the ring has no backups.
+drop_token() {
+  on "$2" "grep -q spare $(files_of "$1" device)/token.json" || fail "the cure has left $1 without a token"
+  typed "$2" "sudo systemctl stop countersign@$1 && sudo countersign node protect $1 --off && sudo systemctl start countersign@$1"
+  cure_the_rest "$2" '^never$'
 }
 
 # After a cell that fails, all hosts are put back, so that the other parties' cells still count.
