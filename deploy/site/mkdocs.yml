@@ -48,6 +48,7 @@ nav:
       - guides/sign-what-was-rebuilt.md
       - guides/upgrade.md
       - guides/back-up-and-restore.md
+      - guides/protect-a-device.md
       - guides/replace-a-device.md
       - guides/after-a-theft.md
   - Reference:
@@ -55,6 +56,7 @@ nav:
       - Set up:
           - setup/planning.md
           - setup/installing.md
+          - setup/tokens.md
           - setup/containers.md
           - setup/client.md
           - setup/ceremony.md

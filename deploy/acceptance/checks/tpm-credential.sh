@@ -3,8 +3,9 @@
 # It also shows each loss of which that page warns.
 # shellcheck source=../lib.sh
 . "$(dirname "$0")/../lib.sh"
+# shellcheck source=../library/swtpm.sh
+. "$(dirname "$0")/../library/swtpm.sh"
 cd "$work" || exit
-export TPM2TOOLS_TCTI=swtpm:path=$work/tpm
 systemd-creds() {
   # On a host, the kernel frees what the last program left in the TPM.
   tpm2_flushcontext --loaded-session && tpm2_flushcontext --transient-object
@@ -13,15 +14,8 @@ systemd-creds() {
 
 # boot STATE: the firmware measures its Secure Boot state into PCR 7.
 boot() {
-  swtpm socket --tpm2 --tpmstate "dir=$work/state" --flags not-need-init,startup-clear \
-    --server "type=unixio,path=$work/tpm" --ctrl "type=unixio,path=$work/tpm.ctrl" 2>>swtpm.log &
-  tpm=$!
-  until_true 30 tpm2_pcrread sha256:7
+  power_on
   tpm2_pcrextend "7:sha256=$(sha256sum <<<"$1" | cut -c1-64)"
-}
-cut_power() {
-  { kill -KILL "$tpm" && wait "$tpm"; } 2>/dev/null || true
-  rm -f tpm tpm.ctrl
 }
 restart_with() { tpm2_shutdown --clear && cut_power && boot "$1"; }
 new_tpm() {

@@ -5,7 +5,7 @@ softhsm=/usr/lib/softhsm/libsofthsm2.so
 # The hosts reach no mirror, so they get this machine's files, with the group and permissions of Debian's package.
 install_softhsm() {
   local file
-  for file in /usr/bin/softhsm2-util $softhsm $(ldd /usr/bin/softhsm2-util $softhsm | awk '$2 == "=>" { print $3 }' | sort -u); do
+  for file in /usr/bin/softhsm2-util $softhsm "$(realpath $softhsm)" $(ldd /usr/bin/softhsm2-util $softhsm | awk '$2 == "=>" { print $3 }' | sort -u); do
     [ -e "$(host_path "$1" "$file")" ] || install -D "$file" "$(host_path "$1" "$file")"
   done
   on "$1" 'groupadd --force --system softhsm && install -d -g softhsm -m 0750 /etc/softhsm && install -d -g softhsm -m 2770 /var/lib/softhsm{,/tokens} &&

@@ -1,0 +1,159 @@
+#!/usr/bin/env bash
+# Moves one device through three tokens and back: SoftHSM 2, tpm2-pkcs11 on swtpm through power cuts, and SoftHSM behind 'p11-kit server'
+# as a network token that is withdrawn. Each failure must be named, change no secret file, and end without a restart.
+# The device runs alone until the end, when its ring, which needs its shares, signs.
+# shellcheck source=../lib.sh
+. "$(dirname "$0")/../lib.sh"
+# shellcheck source=../library/jit.sh
+. "$root/deploy/acceptance/library/jit.sh"
+# shellcheck source=../library/swtpm.sh
+. "$root/deploy/acceptance/library/swtpm.sh"
+cd "$work" || exit
+umask 077
+export COUNTERSIGN_CLIENT_OPTS=${late_jit[*]} COUNTERSIGN_JAVA_OPTS=${late_jit[*]}
+softhsm=/usr/lib/softhsm/libsofthsm2.so
+pin='only for this test'
+
+must() { "$@" >out 2>&1 || fail "exit $? of $*: $(cat out)"; }
+# protect SELECTOR LIBRARY [OPTION...]
+protect() { must "$countersign" node protect amber --token "pkcs11:$1?module-path=$2" --token-pin-file pin --without-backup "${@:3}"; }
+secret_files() { cat "$nodes"/amber/{keys,shares}/* | sha256sum; }
+start() {
+  before=$(secret_files)
+  : >amber.log
+  "$countersign" node run --conf "$nodes/amber/node.conf" >amber.log 2>&1 &
+  device=$!
+}
+stop() {
+  { kill -KILL "$device" && wait "$device"; } 2>/dev/null || true
+  [ "$(secret_files)" = "$before" ] || fail "the device has changed its secret files"
+}
+logs() { (until_true 120 grep -qE "$1" amber.log) || fail "$(cat amber.log)"; }
+opens_shares() { logs 'held by engine'; }
+waits_because() { logs "amber waits for its token: .*$1"; }
+# finds doctor|status CAUSE
+finds() {
+  "$countersign" "$1" --format json >findings.json 2>out || true
+  jq -e --arg cause "$2" 'any(.findings[]; .cause == $cause and (.cure | length > 0))' findings.json >/dev/null
+}
+doctor_finds() { finds doctor "$1" || fail "doctor lacks $1: $(jq -c .findings findings.json; cat out)"; }
+signs() {
+  echo "$1" >"$1"
+  must "$countersign" sign "$1" --wait 2m
+  must openssl dgst -sha256 -verify main.pem -signature "$1.sig" "$1"
+}
+# follow TEXT: runs the commands of tokens.md that begin so, with the PINs for which they would ask.
+follow() {
+  local line lines
+  lines=$(grep "^    $1" "$root/deploy/docs/setup/tokens.md") || fail "the page has no command '$1'"
+  while read -r line; do must eval "$line" "${2:-}"; done <<<"$lines"
+}
+
+with_softhsm() {
+  local -x SOFTHSM2_CONF=$work/softhsm2.conf
+  mkdir soft
+  echo "directories.tokendir = $work/soft" >softhsm2.conf
+  must softhsm2-util --init-token --free --label soft --pin "$pin" --so-pin "$pin"
+  must pkcs11-tool --module $softhsm --token-label soft --pin "$pin" --keypairgen --key-type rsa:2048 --label adopted --usage-decrypt
+  protect 'token=soft;object=adopted' $softhsm
+  mv soft soft.away && mkdir soft
+  must softhsm2-util --init-token --free --label soft --pin "$pin" --so-pin "$pin"
+  start
+  waits_because 'wiped or replaced'
+  doctor_finds token-replaced
+  echo wrong | tee "$nodes"/amber/token-*.pin >/dev/null
+  rm -r soft && mv soft.away soft
+  waits_because 'refused the PIN in'
+  doctor_finds token-wrong-pin
+  cp pin "$nodes"/amber/token-*.pin
+  opens_shares
+  stop
+  say "SoftHSM, with a key from pkcs11-tool: the device outlasts a replaced token and a wrong PIN"
+}
+
+is_locked_out() { tpm2_getcap properties-variable | has_line 'inLockout: *1'; }
+power_cycle() { cut_power && power_on; }
+# A power cut counts as a wrong guess only if the TPM was used since its start.
+use_tpm() { must pkcs11-tool --module "$module" --token-label amber --pin "$pin" --list-objects; }
+with_tpm() {
+  local -x TPM2_PKCS11_STORE=$work/store TPM2_PKCS11_TCTI=$TPM2TOOLS_TCTI TPM2_PKCS11_BACKEND=esysdb
+  local cuts module
+  mkdir state store
+  power_on
+  follow module=
+  follow pkcs11-tool "--so-pin '$pin' --new-pin '$pin'"
+  # On a host, the kernel frees what the last program left in the TPM.
+  tpm2_flushcontext --transient-object
+  protect token=amber "$module" --token-env TPM2_PKCS11_BACKEND=esysdb
+  for cuts in 1 2 3; do use_tpm && power_cycle; done
+  is_locked_out || fail "three power cuts do not lock the TPM out"
+  start
+  waits_because locked
+  doctor_finds token-locked
+  follow tpm2_dictionarylockout
+  opens_shares
+  for cuts in {1..40}; do
+    power_cycle
+    if ((cuts <= 3 || cuts == 40)); then stop && start && opens_shares; else use_tpm; fi
+  done
+  stop
+  say "tpm2-pkcs11: the device outlasts a lockout, and with the manual's setting $cuts power cuts"
+}
+
+serve_token() {
+  SOFTHSM2_CONF=$work/softhsm2.conf p11-kit server --foreground --name "$work/socket" --provider $softhsm pkcs11:token=soft >server.log 2>&1 &
+  server=$!
+  until_true 30 test -S socket
+}
+withdraw_token() {
+  { kill -KILL "$server" && wait "$server"; } 2>/dev/null || true
+  rm -f socket
+}
+with_network_token() {
+  serve_token
+  protect token=soft /usr/lib/*/pkcs11/p11-kit-client.so --token-env "P11_KIT_SERVER_ADDRESS=unix:path=$work/socket"
+  cut_power
+  kill -STOP "$server"
+  start
+  waits_because 'did not answer'
+  withdraw_token
+  waits_because 'no token'
+  doctor_finds token-absent
+  serve_token
+  opens_shares
+  stop
+  say "p11-kit: the device outlasts a token that hangs and is withdrawn"
+}
+
+rehearses() { "$countersign" ring rehearse || ! sleep 3; }
+in_the_ring() {
+  must "$countersign" up --one-process
+  "$countersign" key public main >main.pem
+  signs present
+  withdraw_token
+  signs withdrawn
+  ! "$countersign" ring rehearse >out 2>&1 || fail "a rehearsal passes without the token: $(cat out)"
+  until_true 90 finds status token-absent
+  signs noticed
+  serve_token
+  until_true 120 rehearses
+  must "$countersign" down
+  say "the ring signs while the token is withdrawn, which a rehearsal and status report"
+}
+
+without_token() {
+  must "$countersign" node protect amber --off
+  withdraw_token
+  start
+  opens_shares
+  stop
+  say "after --off the device needs no token"
+}
+
+echo "$pin" >pin
+must "$countersign" ring create --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0
+with_softhsm
+with_tpm
+with_network_token
+in_the_ring
+without_token
