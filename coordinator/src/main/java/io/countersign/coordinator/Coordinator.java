@@ -219,9 +219,13 @@ public final class Coordinator extends AbstractBehavior<Coordinator.Message> {
         .ifPresent(store -> node.parts.vetoes().tell(new VetoForwarder.Serve(store)));
     var fromPauses =
         getContext().messageAdapter(PauseStore.Notice.class, InternalMessage.FromPauses::new);
+    PauseBoard pauseBoard = PauseBoard.get(getContext().getSystem());
     var pauses =
-        getContext().spawn(PauseStore.create(node.parts.pauses(), node.log, fromPauses), "pauses");
-    PauseBoard.get(getContext().getSystem()).follow(node.parts.pauses(), pauses);
+        getContext()
+            .spawn(
+                PauseStore.create(node.parts.pauses(), node.log, fromPauses, pauseBoard::announce),
+                "pauses");
+    pauseBoard.follow(node.parts.pauses(), pauses);
     requests.recover(directory);
     reportRecovery();
   }

@@ -22,6 +22,7 @@ class StructureTest {
           ROOT,
           ROOT + ".internal.entity",
           ROOT + ".internal.node",
+          ROOT + ".internal.pause",
           ROOT + ".internal.token",
           ROOT + ".internal.delegation");
   private static final JavaClasses CLASSES =

@@ -9,7 +9,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.dispatch.ExecutionContexts;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.node.SecureChannel;
-import io.countersign.coordinator.internal.node.VetoStore;
+import io.countersign.coordinator.internal.node.VetoForwarder.VetoStore;
 import io.countersign.coordinator.journal.internal.CaStorageSettings;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;

@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.ca;
 
 import io.countersign.coordinator.internal.node.VetoForwarder;
-import io.countersign.coordinator.internal.node.VetoStore;
+import io.countersign.coordinator.internal.node.VetoForwarder.VetoStore;
 import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -30,6 +31,18 @@ import java.util.function.Predicate;
  */
 public final class VetoForwarder extends AbstractBehavior<VetoForwarder.Message> {
   private static final Duration RESEND = Duration.ofSeconds(2);
+
+  /** Keeps unconfirmed vetoes across restarts and takeovers. Calls take effect in their order. */
+  public interface VetoStore {
+    /** Stores a veto in place of another for its request. Completes with false if that fails. */
+    CompletableFuture<Boolean> put(Forward veto);
+
+    /** Removes a request's veto in the background. One that stays is only sent again. */
+    void remove(Octets request);
+
+    /** Returns the stored vetoes, unverified, as soon as the storage can be read. */
+    CompletionStage<List<Forward>> all();
+  }
 
   public sealed interface Message {}
 

@@ -56,7 +56,7 @@ public final class PauseBoard implements Extension {
     listeners.add(listener);
   }
 
-  void announce(PauseView view) {
+  public void announce(PauseView view) {
     listeners.forEach(listener -> listener.accept(view));
   }
 

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,7 @@ public final class PauseStore
   private final GroupCommitter log;
   private final ActorRef<Notice> parent;
   private final ActorContext<Message> context;
+  private final Consumer<PauseView> listener;
   private boolean logging;
   private final Backlog<Message> backlog =
       new Backlog<>(Message.class, PauseStore::quota, () -> logging);
@@ -71,6 +73,7 @@ public final class PauseStore
       PauseRelay relay,
       GroupCommitter log,
       ActorRef<Notice> parent,
+      Consumer<PauseView> listener,
       ActorContext<Message> context) {
     super(
         PersistenceId.ofUniqueId("pauses"),
@@ -78,14 +81,15 @@ public final class PauseStore
     this.relay = relay;
     this.log = log;
     this.parent = parent;
+    this.listener = listener;
     this.context = context;
   }
 
   public static Behavior<Message> create(
-      PauseRelay relay, GroupCommitter log, ActorRef<Notice> parent) {
+      PauseRelay relay, GroupCommitter log, ActorRef<Notice> parent, Consumer<PauseView> listener) {
     return Behaviors.setup(
         context -> {
-          var store = new PauseStore(relay, log, parent, context);
+          var store = new PauseStore(relay, log, parent, listener, context);
           return store.backlog.around(store);
         });
   }
@@ -176,11 +180,10 @@ public final class PauseStore
   }
 
   private void announce(PauseEvent event) {
-    PauseBoard board = PauseBoard.get(context.getSystem());
     if (event instanceof PauseEvent.Paused paused) {
-      board.announce(new PauseViews(relay).of(paused.pause()));
+      listener.accept(new PauseViews(relay).of(paused.pause()));
     } else if (event instanceof PauseEvent.Resumed resumed) {
-      board.announce(new PauseViews(relay).of(resumed.pause()));
+      listener.accept(new PauseViews(relay).of(resumed.pause()));
     }
   }
 

@@ -164,8 +164,8 @@ public final class CryptokiSession implements AutoCloseable {
   }
 
   /**
-   * Generates a lasting RSA key that decrypts, and cannot leave the token. The public key's uses are
-   * left to the token, because tpm2-pkcs11 refuses one that encrypts and does not verify.
+   * Generates a lasting RSA key that decrypts, and cannot leave the token. The public key's uses
+   * are left to the token, because tpm2-pkcs11 refuses one that encrypts and does not verify.
    */
   public void generateRsa(String label, byte[] id, int bits) {
     byte[] name = label.getBytes(StandardCharsets.UTF_8);
