@@ -1,6 +1,5 @@
 package io.countersign.deploy.node;
 
-import io.countersign.client.internal.Ticker;
 import io.countersign.deploy.config.PassphraseSource;
 import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.internal.token.ProtectedFiles;
@@ -87,7 +86,7 @@ final class TokenWatch {
   private void run() {
     try {
       while (true) {
-        Ticker.SYSTEM.sleep(RETRY);
+        Thread.sleep(RETRY.toMillis());
         checkIfDue();
       }
     } catch (InterruptedException stopped) {
