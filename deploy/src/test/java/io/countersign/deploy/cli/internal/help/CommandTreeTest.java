@@ -24,7 +24,7 @@ class CommandTreeTest {
   void listsAreShort() {
     CommandPage root = new CommandPage(CountersignCommand.commandLine().getCommandSpec());
 
-    assertThat(root.children()).hasSize(24 + 1);
+    assertThat(root.children()).hasSize(26 + 1);
     assertThat(root.tree().skip(1))
         .allSatisfy(
             page ->
