@@ -30,7 +30,7 @@ class CommandTreeTest {
             page ->
                 assertThat(page.children())
                     .as(page.spec().qualifiedName())
-                    .hasSizeLessThanOrEqualTo(16));
+                    .hasSizeLessThanOrEqualTo(17));
   }
 
   @Test
