@@ -105,12 +105,13 @@ wipe_two_tokens() {
   await_renewed
   for site in fra ams; do
     wipe_token $site $site
-    on $site "systemctl restart countersign@$site"
-    until_true 90 waits_for_token $site $site
+    on $site "systemctl --no-block restart countersign@$site"
   done
+  for site in fra ams; do until_true 90 waits_for_token $site $site; done
   follow --init-token fra ams
   for site in fra ams; do begin doctor $site; done
   for site in fra ams; do finish doctor $site 1; done
+  values[FINGERPRINT]=$(await doctor fra '--fingerprint \K[0-9a-f]{64}')
   await_up par
   stage "two tokens are wiped"
 }
@@ -119,8 +120,8 @@ restore_onto_new_tokens() {
   follow '[fra ams] sudo systemctl stop'
   follow 'tar -x'
   values[TICKETS]=''
+  for site in fra ams; do begin --replace $site; done
   for site in fra ams; do
-    begin --replace $site
     finish --replace $site 4
     send $site restore.request ben cy
     follow 'backup release'
@@ -129,6 +130,8 @@ restore_onto_new_tokens() {
       on user@$person "rm $person.piece"
     done
     begin --replace $site '--piece ben.piece --piece cy.piece'
+  done
+  for site in fra ams; do
     finish --replace $site 4
     values[TICKETS]+=" $(await --replace $site 'backup restore confirm \K.*')"
   done
@@ -137,6 +140,7 @@ restore_onto_new_tokens() {
 confirm_and_sign() {
   await_up fra ams par
   change 'restore confirm'
+  follow 'rm -r fetched'
   until_true 120 tokens_work
   await_renewed
   search_disk ams
