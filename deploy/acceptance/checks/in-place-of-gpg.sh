@@ -94,6 +94,7 @@ must gpg --list-packets renewed.asc
 lacks said 'digest algo 2\b'
 must cs sign pom.xml --key sub --as openpgp --wait "$limit"
 must sqv --keyring renewed.asc pom.xml.asc pom.xml
+rm pom.xml.asc
 must cs sign widget.rpm --key sub --as rpm -o by-sub.rpm --wait "$limit"
 must rpm --dbpath "$PWD/rpmdb" --import renewed.asc
 must rpm --dbpath "$PWD/rpmdb" -K by-sub.rpm
