@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Checks, before a rebuilder approves, that each file of the request matches its site's build.
- * Other machines have no files to check.
+ * Checks that each file of a request matches the site's own build, before a rebuilder approves. A
+ * rebuilder is a machine approver with that duty; for other machines the list of files is empty.
  *
  * @param comment the comment for the approval; empty unless these files are all that is signed
  */

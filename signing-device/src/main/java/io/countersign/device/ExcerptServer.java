@@ -12,8 +12,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
 /**
- * Answers questions about the audit log on a thread that does nothing else. Few may wait, so that
- * readers never fill the places that signing needs.
+ * Serves signed excerpts of a device's audit log, on a dedicated thread. It takes {@link #PLACES}
+ * queries at a time and answers "busy" to more, so that readers cannot crowd out signing.
  */
 final class ExcerptServer {
   static final String DISPATCHER = "countersign.device.excerpt-dispatcher";

@@ -6,7 +6,10 @@ import io.countersign.protocol.engine.VaultKey;
 import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import java.util.Optional;
 
-/** The passphrase of an armed device that has a token. Secrets: that passphrase. Thread-safe. */
+/**
+ * Keeps the shares' passphrase in memory while a device is armed (able to sign), so that opening a
+ * share file needs no further call of its PKCS#11 token. Secrets: that passphrase. Thread-safe.
+ */
 final class KeptPassphrase {
   private Optional<Passphrase> kept = Optional.empty();
 

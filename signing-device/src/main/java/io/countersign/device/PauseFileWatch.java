@@ -12,7 +12,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
-/** Logs each change of a device's {@link PauseFile}. Confined to the device actor. */
+/**
+ * Polls the {@link PauseFile} by which an operator pauses this device. It writes each change to the
+ * audit log, and then confirms it in a second file. Confined to the device actor.
+ */
 final class PauseFileWatch {
   private final PauseFile file;
   private final Function<List<LogEntry>, CompletionStage<?>> log;

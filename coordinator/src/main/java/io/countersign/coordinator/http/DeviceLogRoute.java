@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
-/** Serves excerpts of the devices' logs, with the rights that the caller has to the history. */
+/**
+ * Serves signed excerpts of the signing devices' audit logs through the coordinator's API. A caller
+ * gets only the keys and requesters that it may also see in the request history.
+ */
 record DeviceLogRoute(Ring ring, Asker asker) {
   static final String PATH = "device-log";
 

@@ -19,7 +19,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
-/** Serves {@code /v1/pauses} to requesters and {@code /v1/inbox/pauses} to people. */
+/**
+ * Serves the coordinator's HTTP routes for pauses, which are signed orders to stop signing.
+ * Requesters list them at {@code /v1/pauses}. People list, submit and resume them at {@code
+ * /v1/inbox/pauses}.
+ */
 record PauseRoutes(Asker asker, BodyReader bodies, AgentCalls calls) {
   Route ofRequester(String requester) {
     return onGet(() -> CompletableFuture.completedFuture(list(requester)));

@@ -22,9 +22,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Serves {@code /v1/backup-receipts}. Receipts are stored beside the CA database, which standbys
- * share. A site's host has no requester, so a receipt's signature authenticates the call. The
- * receipt comes in the query string, so that no unauthenticated body is read.
+ * Serves {@code /v1/backup-receipts}: signed statements that a backup's file exists. They are
+ * stored beside the CA database, which standby coordinators share. A site's host has no API
+ * credentials, so a receipt's signature authenticates the call. The receipt comes in the query
+ * string, so that no unauthenticated body is read.
  */
 record ReceiptRoutes(CaService service, Ring ring) {
   static final String PATH = "backup-receipts";

@@ -18,8 +18,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Refuses a request with a subject while the ring may have older nodes or approvers, which would
- * reject it as malformed.
+ * Decides whether the coordinator accepts requests with a subject, the field that describes the
+ * file behind the bytes to sign. They are refused while the ring may have older nodes or approvers,
+ * which would reject them as malformed.
  */
 record SubjectAdmission(Asker asker, Ring ring) {
   /** Returns why a request that passed the other checks of its content is refused. */

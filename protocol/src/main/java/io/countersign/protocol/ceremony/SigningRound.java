@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The rules for the devices' messages in one round of the admin key's signatures. */
+/**
+ * Validates the devices' nonce commitments and partial signatures in one round of a key ceremony,
+ * in which they sign the ceremony's outputs with the ring's admin key.
+ */
 record SigningRound(Board board, int round) {
   /**
    * Requires one valid nonce commitment for each of the sender's documents. None may repeat an

@@ -1,4 +1,5 @@
-// The attributes that an Authenticode signature signs, as Spc.java writes them.
+// Rebuilds the signed attributes of an Authenticode signature, as Spc.java writes them, so that the web console can compare an
+// approver's copy of a file with a request.
 import { equal, fromHex, hex } from './bytes.js';
 import { CONTENT_TYPE, FIELD, MESSAGE_DIGEST, NULL, OCTETS, OID, SEQUENCE, der, derElements, hashOid, readAttributes, writeAttributes } from './der.js';
 import { hashFile } from './digest.js';

@@ -1,4 +1,6 @@
-// The unlock requests that are filed with a change to the ring. One decision covers the change and these, as in ChangeUnlocks.java.
+// Finds and verifies the unlock requests that accompany a change to the ring's configuration, so that one decision in the web
+// console covers them all, as in ChangeUnlocks.java. A change that reshares a locked key needs such a request, because only
+// approvers can open that key's shares.
 import { fromBase64url, hex, latin1, sha256 } from './bytes.js';
 import { CallFailed, CheckFailed, allow } from './errors.js';
 import { readJson, shaped } from './json.js';

@@ -1,5 +1,6 @@
-// Relates a checksum list to the files of an earlier round, as PreviousRound.java does. A requester can state any SHA-256
-// for a file, so a line counts only if the approver's copy has that hash, and gives the signed bytes of an entry.
+// Checks that a checksum list to be signed, such as SHA256SUMS, names only files that an earlier release (the previous round)
+// signed, as PreviousRound.java does. A requester can state any SHA-256 for a file, so a line counts only if the approver's own
+// copy has that hash, and yields the bytes that were signed then.
 import { compareCopy, isNamedAfter } from './copy.js';
 import { hashFile } from './digest.js';
 

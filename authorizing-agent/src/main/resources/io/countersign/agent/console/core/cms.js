@@ -1,4 +1,5 @@
-// The attributes that a detached CMS signature signs, as CmsFormat.java writes them.
+// Rebuilds the signed attributes of a detached CMS signature, as CmsFormat.java writes them, so that the web console can compare
+// an approver's copy of a file with a request.
 import { equal, hex, latin1, utf8 } from './bytes.js';
 import {
   CONTENT_TYPE, DATA, ED25519, FIELD, INTEGER, MESSAGE_DIGEST, NULL, OCTETS, OID, RSA, SEQUENCE, SIGNING_CERTIFICATE, der, hashOid, pkcs, readAttributes, writeAttributes,

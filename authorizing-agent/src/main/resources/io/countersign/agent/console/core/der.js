@@ -1,4 +1,4 @@
-// As much of DER as signed attributes and public keys need. It is written as hex, which sorts as the bytes do.
+// Writes and reads as much DER as signed attributes and public keys need. Output is hex, which sorts as the bytes do.
 import { base64, fromHex, hex } from './bytes.js';
 
 /** @import {Bytes} from './bytes.js' */

@@ -1,4 +1,5 @@
-// Each format's function from a file and its parameters to the signed bytes, as `SignatureFormat.derive` in Java.
+// Computes the bytes that each signature format signs for a file, as `SignatureFormat.derive` does in Java. The web console uses
+// them to check that an approver's own copy of the file matches a request.
 import { authenticodeOf } from './authenticode.js';
 import { blake2b } from './blake2b.js';
 import { base64url, equal, fromBase64, fromHex, fromLatin1, latin1, utf8 } from './bytes.js';

@@ -1,4 +1,6 @@
-// Pauses, consents to resume, and the devices' receipts, as Pause, Resume and PauseReceipt make them in Java.
+// Signs, submits and lists pauses for the web console, in the formats of Pause.java, Resume.java and PauseReceipt.java. A pause
+// is one person's signed order to stop signing, until a quorum agrees to resume. Each signing device confirms it with a signed
+// receipt.
 import { hex, random, sha256 } from './bytes.js';
 import { CheckFailed, check } from './errors.js';
 import { readJson } from './json.js';

@@ -1,4 +1,5 @@
-// The file that a request names, as NamedFile.java reads it. All of it is the requester's claim until copy.js confirms it.
+// Reads a request's subject, which describes the file that the bytes to sign were made from, as NamedFile.java does. All of it is
+// the requester's claim until copy.js confirms it with the approver's own copy.
 
 /** @import {Document} from './request.js' */
 /**

@@ -1,4 +1,4 @@
-// Shows the file that a request names.
+// Shows an approver the name, size, hash and format of the file that a request asks to sign.
 import { h, safeText, size } from '../ui/dom.js';
 import { badge, card, facts } from '../ui/parts.js';
 

@@ -1,4 +1,5 @@
-// The button that pauses signing, and the banner above every page while something is paused.
+// Builds the web console's button that pauses signing, the dialogs to pause and resume, and the banner above every page while
+// something is paused.
 import { pause as sleep } from '../core/calls.js';
 import { inWords, keysOf, pausesInForce, submitPause, submitResume, takesPauses, targetsOf } from '../core/pause.js';
 import { dateTime, fill, h, safeText } from '../ui/dom.js';

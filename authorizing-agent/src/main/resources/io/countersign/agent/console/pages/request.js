@@ -1,4 +1,5 @@
-// Opens the request that an address names, and shows its sheet or that of its release.
+// Loads the request whose id is in the URL, and shows the page on which an approver decides (the sheet). If the request is part
+// of a release, a set of files that are approved together, the page covers the whole release.
 import { unlocksOf } from '../core/change.js';
 import { inboxFor, principals } from '../core/delegating.js';
 import { CallFailed, CheckFailed, NotAllowed, check } from '../core/errors.js';

@@ -1,4 +1,5 @@
-// Says what an approver saw: before they approve, and afterwards in history and evidence.
+// Shows how an approver checked a request's content: compared it with their own copy, read it in full, or neither. The text
+// appears before they approve, and afterwards in history and evidence.
 import { safeText } from '../ui/dom.js';
 import { notice } from '../ui/parts.js';
 

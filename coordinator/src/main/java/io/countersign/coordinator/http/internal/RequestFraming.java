@@ -5,9 +5,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Follows the requests of one HTTP/1 connection, and cuts it at a line that makes the end of a
- * request ambiguous. Akka HTTP accepts several such lines, so it could find another request in
- * bytes that a proxy took for a body. Not thread-safe.
+ * Guards the coordinator's API against HTTP request smuggling. Follows the requests of one HTTP/1
+ * connection, and cuts it at a line that makes the end of a request ambiguous. Akka HTTP accepts
+ * several such lines, so it could find another request in bytes that a proxy took for a body. Not
+ * thread-safe.
  *
  * <p>The end of a refused line is replaced by NUL bytes, and the rest is dropped. Akka HTTP then
  * answers the earlier requests, and rejects this one as it does any malformed request.

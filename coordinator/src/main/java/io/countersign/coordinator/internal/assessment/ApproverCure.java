@@ -11,8 +11,9 @@ import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Builds the steps that add approvers. One newcomer serves only devices that have the same
- * approvers, because a person in two separate quorums would let fewer people sign alone.
+ * Builds the {@code member add} commands that {@code status} advises when a key lacks approvers.
+ * One new person is suggested only for devices that have the same approvers, because a person in
+ * two separate quorums would let fewer people sign alone.
  */
 final class ApproverCure {
   private ApproverCure() {}

@@ -4,8 +4,10 @@ import io.countersign.coordinator.CustodyView;
 import java.util.List;
 
 /**
- * The devices that an unfinished commit binds, and whose restore would let the ring sign records
- * again. They are among an order's waits, which clients of every release can read.
+ * Encodes and reads the list of devices that must be restored to end a deadlocked resharing. A
+ * device is bound once it has helped to sign the commit, the configuration record that completes
+ * the resharing: it then signs no other record. The list is sent as {@link CustodyView.Wait}
+ * entries, which clients of every release can read.
  */
 public final class BoundDevices {
   private static final String DETAIL = "it is bound to the commit";

@@ -5,14 +5,15 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * A request whose file differs from a site's build.
+ * A request whose file differs from a site's own build, for {@code status}. The report comes from a
+ * rebuilder: a machine approver that approves only files that its site has built too.
  *
  * @param devices the devices whose rebuilders found other bytes
  * @param ended seconds since 1970, or 0 while the request is open
  */
 public record BuildDifference(
     String request, String key, List<String> devices, String state, long ended) {
-  /** The journal stores a rebuilder's words without their check code. */
+  /** Recognizes such a refusal by its text, because the journal does not store its check code. */
   private static final Pattern REASON = Pattern.compile("its site's build of .* differs: ");
 
   /** Returns the words with which a rebuilder declines a file that differs. */

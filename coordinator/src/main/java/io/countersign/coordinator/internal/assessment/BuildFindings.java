@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Finds the devices that stay disarmed because of their build. While the record names no build, a
- * heartbeat source expects its own, and a device with another only seems to hear too few.
+ * Reports for {@code status} the devices that stay disarmed (unable to sign) because they run
+ * another build of Countersign. While the configuration lists no allowed build, a heartbeat source
+ * expects its own. A device with another build would otherwise only seem to lack heartbeats.
  *
  * @param builds the start of the software hash that each node reports
  */

@@ -9,7 +9,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the people whose keys are gone or locked at the nodes that keep them. */
+/**
+ * Reports for {@code status} the approvers whose keys are lost or locked at the nodes that store
+ * them, as a held card or a web console account.
+ */
 final class CardFindings {
   private final Shares shares;
   private final Ring ring;

@@ -19,8 +19,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Chooses the custodians that a cure suggests. A backup keeps its number of custodians, but nobody
- * is chosen with whom fewer people than before could open t devices' copies, and so sign alone.
+ * Chooses the custodians that {@code status} suggests for a new backup. Custodians are the people
+ * whose cards together open it. Their number stays the same if possible, but no choice may let
+ * fewer people than before open the backups of a threshold of devices, and so sign alone.
  */
 final class CustodianChoice {
   private record Team(int need, List<String> names) {}
@@ -95,7 +96,7 @@ final class CustodianChoice {
     return ring.agent(custodian).filter(ring::revokes).isPresent();
   }
 
-  /** Leaves out roles and console accounts, which have no card that a command could use. */
+  /** Returns possible custodians. Roles and console accounts have no card for a command to use. */
   private List<String> candidates(CopyState like) {
     Delegations delegations = ring.policy().delegations();
     Stream<String> people =
@@ -123,7 +124,8 @@ final class CustodianChoice {
   }
 
   /**
-   * Returns the fewest that people have accepted: now, or before the key's devices last changed.
+   * Returns the smallest number of custodians who could sign alone under the approved backups: now,
+   * or before the key's devices last changed.
    */
   private int accepted(Ring.KeySet key) {
     KeyRecord before =

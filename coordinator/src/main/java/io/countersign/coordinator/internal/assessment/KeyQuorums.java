@@ -11,7 +11,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Counts the approvers of one key at its devices, for the requests that can really be made. */
+/**
+ * Computes for {@code status} whether each device of a key has a quorum of approvers, and the key's
+ * margin: the number of devices that it can still lose. Not every approver counts for every
+ * request, so it tries {@link SampleRequest}s and takes the most favourable.
+ */
 final class KeyQuorums {
   private final Shares shares;
   private final Ring ring;

@@ -3,7 +3,8 @@ package io.countersign.coordinator.internal.assessment;
 import java.time.Instant;
 
 /**
- * An approved grant with signatures left, as the coordinator reports it.
+ * A grant with signatures left, as {@code status} and {@code inbox} list it. A grant lets one
+ * requester get a number of signatures with no further approval.
  *
  * @param notAfter the end of the grant's request, in seconds since 1970
  */

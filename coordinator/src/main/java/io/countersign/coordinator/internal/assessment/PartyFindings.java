@@ -9,7 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/** Finds the nodes that are not known to work, other than devices and approvers' nodes. */
+/**
+ * Reports for {@code status} the coordinators, heartbeat sources, satellites and crypto services
+ * that are not known to work, and the approvers' nodes whose state is unknown. Other classes cover
+ * devices, and approvers' nodes that are down.
+ */
 public final class PartyFindings {
   private final Ring ring;
   private final List<PartyState> parties;

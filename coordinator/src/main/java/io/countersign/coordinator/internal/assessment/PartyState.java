@@ -4,12 +4,13 @@ import io.countersign.protocol.evidence.Role;
 import java.util.List;
 
 /**
- * An unrevoked party or card of the record, and what is known of it.
+ * The last known state of one unrevoked member of the ring, for {@code status}: a node, a requester
+ * or an approver's card.
  *
- * @param role the record's, or one of the constants here
+ * @param role the member's role in the configuration, or one of the constants here
  * @param site the site whose host it is on, or empty
  * @param host that of its address, or of the first node that keeps its card; or empty
- * @param nodes those that keep its card
+ * @param nodes the nodes that keep its card
  * @param state that of a {@link Sign}, or of a device or approver in the status
  * @param evidenceMillis the age of the evidence; -1 if there is none
  */

@@ -10,7 +10,10 @@ import io.countersign.protocol.internal.pause.Pause;
 import java.time.Instant;
 import java.util.List;
 
-/** Reports what people and sites' operators have paused. */
+/**
+ * Describes the pauses in force, for {@code status} and other commands. A pause stops signing: a
+ * person orders one for a key, a requester or the ring, and a site's operator for their own device.
+ */
 public final class PauseFindings {
   private PauseFindings() {}
 

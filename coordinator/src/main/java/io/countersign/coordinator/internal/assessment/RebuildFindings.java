@@ -7,7 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The rule for files that differ from a site's build. */
+/**
+ * Reports for {@code status} that a file submitted for signing differs from the one that a site
+ * built itself. The finding becomes advice a day after the request ends, and is dropped after a
+ * week.
+ */
 final class RebuildFindings {
   private static final Duration URGENT = Duration.ofDays(1);
   private static final Duration SHOWN = Duration.ofDays(7);

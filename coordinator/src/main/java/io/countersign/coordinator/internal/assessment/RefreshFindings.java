@@ -6,7 +6,11 @@ import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import java.time.Instant;
 import java.util.Optional;
 
-/** Reminds of a refresh that is due. One that has begun has the findings of a resharing. */
+/**
+ * Reports for {@code status} that keys are due for a refresh, which replaces their shares and keeps
+ * the public key. Reports nothing once all due refreshes are ordered, because other findings then
+ * show their progress.
+ */
 final class RefreshFindings {
   private RefreshFindings() {}
 

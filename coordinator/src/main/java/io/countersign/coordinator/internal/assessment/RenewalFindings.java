@@ -16,7 +16,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the renewing backups whose files do not leave their hosts. */
+/**
+ * Reports for {@code status} the renewing backups that have no current receipt. A node's host
+ * rewrites such a backup daily and after each change, sends it to another host, and confirms that
+ * with a signed receipt.
+ */
 final class RenewalFindings {
   /** The time that a device gets to renew its backup after a refresh. */
   private static final Duration GRACE = Duration.ofMinutes(2);

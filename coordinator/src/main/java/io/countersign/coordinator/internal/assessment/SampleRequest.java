@@ -27,8 +27,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A stand-in for the requests that one requester could really make of a key. The rules that devices
- * apply, {@link RequesterRights} and {@link Quorum}, say who counts for it.
+ * A hypothetical request, used to predict whether a key can still get enough approvals. It holds a
+ * requester who may ask, and the approvers who would not count, such as the requester's own person.
+ * Both follow from the rules that devices apply: {@link RequesterRights} and {@link Quorum}.
  *
  * @param barred the approvers and role holders who do not count
  */
@@ -49,7 +50,7 @@ public record SampleRequest(String requester, Set<String> barred) {
     return of(content, version, key, request -> true);
   }
 
-  /** Does the same among the requests that are admitted, as during a pause. */
+  /** Returns the samples among the requests that a filter admits, as during a pause. */
   static List<SampleRequest> of(
       Configuration content, int version, KeyRecord key, Predicate<SigningRequest> admitted) {
     List<String> purposes = new ArrayList<>(key.purposes().names());
@@ -125,7 +126,7 @@ public record SampleRequest(String requester, Set<String> barred) {
         .toList();
   }
 
-  /** Asks the rule about the machines and the requester's own person. It bars no other person. */
+  /** Returns a request's sample. Only machines and the requester's own person can be barred. */
   private static SampleRequest judge(
       AccessPolicy policy, List<String> machines, SigningRequest request) {
     String requester = request.requester();

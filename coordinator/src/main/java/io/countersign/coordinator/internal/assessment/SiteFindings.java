@@ -8,7 +8,11 @@ import io.countersign.protocol.internal.record.RingSites;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Corrects the findings for silent nodes of sites that are joining, leaving or retired. */
+/**
+ * Rewrites the findings of {@code status} for nodes that do not answer because their site is
+ * joining, leaving or retired, so that the advice fits. A site is one operator's signing device
+ * with its companion nodes.
+ */
 record SiteFindings(Ring ring, List<CustodyView.Order> orders) {
   private static final List<FindingCause> SILENCES =
       List.of(

@@ -11,7 +11,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Judges hot standbys by the receipt that each sends every minute while it could take over. */
+/**
+ * Reports for {@code status} the hot standbys that may be unable to take over. A hot standby is a
+ * spare host that keeps a current copy of a signing device, and confirms that every minute with a
+ * signed receipt.
+ */
 record StandbyFindings(Ring ring, CopyReceipts receipts, Instant now) {
   private static final Duration SILENT = Duration.ofMinutes(5);
 

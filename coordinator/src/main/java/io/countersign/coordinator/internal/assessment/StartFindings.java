@@ -3,7 +3,10 @@ package io.countersign.coordinator.internal.assessment;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import java.util.List;
 
-/** Withholds repairs for the nodes that a newly started coordinator has not heard yet. */
+/**
+ * Replaces "down" with "wait and ask again" in the findings of {@code status}, for nodes that a
+ * newly started coordinator has not heard yet. So nobody is told to repair a healthy node.
+ */
 final class StartFindings {
   private StartFindings() {}
 

@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Advises a ring that lacks the protections of a new one. A trial on one machine is left alone. */
+/**
+ * Advises {@code ring upgrade} in {@code status} if the ring's configuration has an older record
+ * version, and lists the protections that it lacks. A trial ring on one machine gets no advice.
+ */
 final class UpgradeFindings {
   private static final Pattern LOOPBACK =
       Pattern.compile("(127\\.[0-9.]+|localhost|\\[::1]):[0-9]+");

@@ -15,7 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.concurrent.ExecutionContext;
 
-/** Moves, indexes and archives a CA database in the background. Thread-safe. */
+/**
+ * Maintains the coordinator's CA database in the background: moves its entries from files to
+ * PostgreSQL, updates the search index, and archives expired certificates. Thread-safe.
+ */
 public final class CaUpkeep {
   private static final Logger LOG = LoggerFactory.getLogger(CaUpkeep.class);
 

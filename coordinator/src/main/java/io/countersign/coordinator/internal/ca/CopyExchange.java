@@ -27,9 +27,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Gives every device a copy of each certificate and chain, and takes back what the database has
- * lost. The key's signature proves a certificate, so one device suffices to return it. Anybody can
- * make a chain for a key, so as many devices must return one as can sign. Thread-safe.
+ * Replicates the CA database's certificates and chains to the signing devices, and restores from
+ * them what the database has lost. The key's signature proves a certificate, so one device suffices
+ * to return it. Anybody can make a chain for a key, so as many devices must return one as can sign.
+ * Thread-safe.
  */
 final class CopyExchange {
   private static final Duration SILENCE = Duration.ofSeconds(3);

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 
 /**
- * Reads one device's copies of one key, and stores the certificates that the database lacks. A page
- * is fetched in full only if one of its names is unknown.
+ * Reads one signing device's copies of the certificates that a key has issued, and restores those
+ * that the CA database lacks. A page is fetched in full only if it lists an unknown entry.
  */
 final class CopyScan {
   private static final int CHAINS_MAX = 4;

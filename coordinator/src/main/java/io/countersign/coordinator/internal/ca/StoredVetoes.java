@@ -16,8 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores vetoes beside the CA database, which standbys share. The journal would not do: it takes no
- * event after a request's end, and a starting coordinator reads only the latest ended requests.
+ * Stores the vetoes (refusals that end a request) that the coordinator must forward to devices.
+ * They are kept beside the CA database, which standby coordinators share. The journal would not do:
+ * it takes no event after a request's end, and a starting coordinator reads only the latest ended
+ * requests.
  *
  * <p>A value is named by the request's id. Its lines are the request, the veto and the devices.
  */

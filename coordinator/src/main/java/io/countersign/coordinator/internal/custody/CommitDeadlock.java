@@ -12,13 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Detects that a restore during a commit has left too few devices for any record. A device that
- * gave a partial signature for the commit signs no other record, and a restored one signs no
- * commit.
+ * Detects that no configuration record can be signed, because a device was restored from a backup
+ * while a resharing was being committed. The commit is the record that switches a key to its new
+ * shares. A device that gave a partial signature for it is bound, and signs no other record. A
+ * restored device signs no commit.
  *
- * <p>Neither rule can yield by itself. The commit may be complete somewhere, so a second record
- * would split the ring. And the commit destroys old shares while it counts on new ones that a
- * restore lost.
+ * <p>Neither rule can be relaxed automatically. The commit may be complete somewhere, so a second
+ * record would split the ring. And the commit destroys old shares while it counts on new ones that
+ * a restore lost.
  */
 final class CommitDeadlock {
   private CommitDeadlock() {}

@@ -8,9 +8,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The requesters' own requests for a record. An automatic record makes them obsolete, so it gives
- * way to them, but only for {@link #PATIENCE}: one card can keep a request open without end. Times
- * come from the journal and the records, so that a restart does not extend the wait.
+ * Tracks the open requests to change the ring's configuration, so that the coordinator delays its
+ * own automatic records, such as the one that completes a resharing. Such a record would make those
+ * requests obsolete. The delay ends after {@link #PATIENCE}, because one person could keep a
+ * request open forever. Times come from the journal and the records, so a restart does not extend
+ * it.
  */
 final class Proposals {
   private static final Duration PATIENCE = Duration.ofDays(7);

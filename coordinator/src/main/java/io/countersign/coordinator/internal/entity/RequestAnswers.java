@@ -7,7 +7,10 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Instant;
 import java.util.stream.Stream;
 
-/** Answers questions about one request, at once or after a step. Runs on its actor's thread. */
+/**
+ * Answers queries about one signing request for its {@link RequestEntity}, and holds the callers
+ * that wait for its outcome. Runs on that actor's thread.
+ */
 final class RequestAnswers {
   private final Octets id;
   private final RequestServices parts;

@@ -19,8 +19,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes questions about their logs to devices, and returns the signed answers unread. Each caller
- * has one question under way, so that nobody can crowd out other readers. Thread-safe.
+ * An Akka extension through which the coordinator's API asks a signing device for an excerpt of its
+ * audit log. The signed answer is passed on unparsed, for the caller to verify. Each caller may
+ * have one question under way, so that nobody can crowd out other readers. Thread-safe.
  */
 public final class ExcerptRelay implements Extension {
   private static final ExtensionId<ExcerptRelay> ID =

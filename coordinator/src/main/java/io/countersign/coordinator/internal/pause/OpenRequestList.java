@@ -14,8 +14,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Lists the open requests, for those who resume. The uses of a batch or grant share its fate, and
- * are not listed. Thread-safe.
+ * Tracks the coordinator's open requests, so that people who end a pause can see which ones it
+ * holds back. A request under a batch or grant (one approval for many signatures) is not listed,
+ * because it ends or goes on with that approval. Thread-safe.
  */
 public final class OpenRequestList {
   /** Approved grants come first, so that a flood cannot push them off a list. */

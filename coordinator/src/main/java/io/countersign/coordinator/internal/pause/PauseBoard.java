@@ -11,7 +11,11 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Gives the rest of the process access to the serving coordinator's pauses. Thread-safe. */
+/**
+ * An Akka extension through which the HTTP API and the rest of the coordinator's process read and
+ * submit pauses, which are signed orders to stop signing. Reads go to the {@link PauseRelay}, and
+ * changes to the {@link PauseStore}. Thread-safe.
+ */
 public final class PauseBoard implements Extension {
   private static final ExtensionId<PauseBoard> ID =
       new ExtensionId<>() {

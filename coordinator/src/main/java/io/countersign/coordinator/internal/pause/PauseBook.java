@@ -16,11 +16,15 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The fold of the journal's pause events. Immutable. */
+/**
+ * The coordinator's state of all pauses (signed orders to stop signing), which {@link PauseStore}
+ * builds from the journal's events. It tells whether a request must wait, or was ended when people
+ * resumed. Immutable.
+ */
 public final class PauseBook {
   public static final PauseBook EMPTY = new PauseBook(Map.of(), true);
 
-  /** Stands for the book until the journal is read, and holds back all but repair. */
+  /** The state until the journal is read. It holds back every request but a {@link Repair}. */
   static final PauseBook UNREAD = new PauseBook(Map.of(), false);
 
   private final Map<String, Entry> entries;
@@ -28,8 +32,8 @@ public final class PauseBook {
 
   enum Status {
     /**
-     * A device has it, and it does not verify. People can end it, but it is neither enforced nor
-     * forwarded.
+     * A device lists the pause, but the coordinator has not adopted it, as when it does not verify.
+     * People can end it, but it is neither enforced nor forwarded.
      */
     REPORTED,
     IN_FORCE,
@@ -40,7 +44,7 @@ public final class PauseBook {
    * One pause.
    *
    * @param resumes the signed statements, oldest first
-   * @param requests the ids of the requests that its end ended
+   * @param requests the ids of the requests that were ended when it was resumed
    */
   record Entry(SignedPause signed, Status status, List<String> resumes, Set<String> requests) {
     static Entry reported(SignedPause signed) {

@@ -13,7 +13,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Turns people's statements into events. A failed check throws {@link EvidenceException}, and a
+ * Verifies a person's signed order to pause signing, or consent to resume, and returns the events
+ * that {@link PauseStore} must journal. A failed check throws {@link EvidenceException}, and a
  * repeated statement yields no event.
  */
 record PauseDecisions(PauseRelay relay) {
@@ -31,6 +32,7 @@ record PauseDecisions(PauseRelay relay) {
     return adopt(pause);
   }
 
+  /** Returns the event that puts a pause in force, unless the journal has that pause already. */
   List<PauseEvent> adopt(SignedPause pause) {
     if (relay.book().entry(pause).status() != PauseBook.Status.REPORTED) {
       return List.of();
@@ -82,6 +84,7 @@ record PauseDecisions(PauseRelay relay) {
     return events;
   }
 
+  /** Returns the ids of the held requests that at least one resumer did not choose to keep. */
   private Stream<String> unkept(PauseBook.Entry entry, Collection<String> statements) {
     List<Resume> quorum = statements.stream().map(Resume::read).toList();
     return relay

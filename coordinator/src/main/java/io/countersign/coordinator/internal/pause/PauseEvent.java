@@ -2,7 +2,10 @@ package io.countersign.coordinator.internal.pause;
 
 import java.util.List;
 
-/** A journal event about pauses. Pauses and statements are given as compact JWS. */
+/**
+ * An event that {@link PauseStore} journals when signing is paused or resumed. Pauses and consents
+ * to resume are given as compact JWS.
+ */
 sealed interface PauseEvent {
   record Paused(String pause) implements PauseEvent {}
 

@@ -28,8 +28,10 @@ import java.util.function.Consumer;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps every device in step with the book, and collects the receipts. The devices' status reports
- * drive it, so it also reaches one that joins or is restored later. Thread-safe.
+ * Sends the coordinator's pauses (signed orders to stop signing) and their ends to every signing
+ * device, and collects the devices' signed receipts. It also recovers pauses that devices have and
+ * the {@link PauseBook} lacks. The devices' status reports drive it, so it also reaches a device
+ * that joins or is restored later. Thread-safe.
  */
 public final class PauseRelay {
   private static final Duration ASK_EVERY = Duration.ofSeconds(5);
@@ -48,7 +50,7 @@ public final class PauseRelay {
   private volatile PauseBook book = PauseBook.UNREAD;
   private Consumer<SignedPause> adopt = pause -> {};
 
-  /** One device's statements, each by the id of the pause. */
+  /** One device's listed pauses, receipts and times for resending, by the id of the pause. */
   private static final class Peer {
     final Map<String, SignedPause> listed = new LinkedHashMap<>();
     final Map<String, String> held = new HashMap<>();
@@ -86,7 +88,7 @@ public final class PauseRelay {
   }
 
   /**
-   * Takes the stored book, and sends its news at once.
+   * Replaces the book with the one just stored, and sends its changes to the devices at once.
    *
    * @param store receives the pauses that devices have and the journal lacks
    */
@@ -184,7 +186,10 @@ public final class PauseRelay {
         .forEach(adopt);
   }
 
-  /** Sends the latest changes first, and then takes turns. */
+  /**
+   * Sends a device a few of the pauses and ends that it has not confirmed: first the newest unsent
+   * ones, then those that have been due longest.
+   */
   private void forward(String device, Peer peer) {
     Duration now = NodeClock.monotonic(clock);
     List<PauseBook.Entry> entries = new ArrayList<>(book.entries());

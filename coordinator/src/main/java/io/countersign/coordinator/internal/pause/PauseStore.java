@@ -29,8 +29,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The event-sourced actor that stores pauses in the journal, each change after its audit entry
- * (I7). The API calls it directly, so no request is ahead in its mailbox.
+ * The coordinator's event-sourced actor that stores pauses (signed orders to stop signing) and
+ * consents to resume. Each change is in the audit log before it is journaled (invariant I7). The
+ * API calls this actor directly, so a pause never queues behind signing requests.
  */
 public final class PauseStore
     extends EventSourcedBehavior<PauseStore.Message, PauseEvent, PauseBook> {

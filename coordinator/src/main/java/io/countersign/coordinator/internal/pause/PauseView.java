@@ -3,7 +3,8 @@ package io.countersign.coordinator.internal.pause;
 import java.util.List;
 
 /**
- * A pause as the API shows it.
+ * A pause (one person's signed order to stop signing) and its progress, as the coordinator's API
+ * shows them.
  *
  * @param pause the signed pause
  * @param state {@link #PAUSING}, {@link #STOPPED}, {@link #RESUMING} or {@link #RESUMED}

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Builds the views of pauses from the book and the devices' receipts. */
+/**
+ * Builds the API's {@link PauseView}s. It combines each stored pause with the devices' receipts, to
+ * show whether signing has really stopped or resumed.
+ */
 record PauseViews(PauseRelay relay) {
   private static final int RESUMED_SHOWN = 16;
 
@@ -100,8 +103,8 @@ record PauseViews(PauseRelay relay) {
   }
 
   /**
-   * Returns false also if a device still has the pause and would reject its end, because a resumer
-   * has since left. People must then resume again.
+   * Returns true if a pause is resumed, unless a device still has it and would reject its end
+   * because a resumer has since left. People must then resume again.
    */
   private boolean isEnded(PauseBook.Entry entry, Resumers resumers) {
     return entry.isResumed()

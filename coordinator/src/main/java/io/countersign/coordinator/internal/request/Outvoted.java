@@ -6,8 +6,9 @@ import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import java.util.List;
 
 /**
- * Records a refusal for a rebuilder whose build differs while enough other sites approve, or when
- * the request ends, so that the history and the evidence show the disagreement.
+ * Records a refusal for a rebuilder (a machine approver that compares files with its site's own
+ * build) that found a difference. It does so once enough other sites approve, or when the request
+ * ends, so that the history and the evidence show the disagreement.
  */
 final class Outvoted {
   private Outvoted() {}

@@ -9,7 +9,10 @@ import io.countersign.protocol.evidence.RingRecord;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds live grants and differing builds among the views of requests. Pure. */
+/**
+ * Builds an {@link Oversight} from a list of requests: the grants (approvals in advance) with
+ * signatures left, and the requests whose file differs from a site's own build. Pure.
+ */
 public final class OversightViews {
   private OversightViews() {}
 

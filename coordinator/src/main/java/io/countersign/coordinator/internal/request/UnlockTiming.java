@@ -9,8 +9,9 @@ import io.countersign.protocol.wire.LockState;
 import java.util.Optional;
 
 /**
- * Decides when the devices get the approvals of an {@link AdvanceUnlock}. An opened share stays
- * open for an hour at most, so that hour must not begin before the resharing can use it.
+ * Decides when the coordinator sends devices the approvals of an {@link AdvanceUnlock}, a request
+ * to open a key's locked shares for a proposed resharing. An opened share stays open for an hour at
+ * most, so that hour must not begin before the resharing can use it.
  */
 final class UnlockTiming {
   private UnlockTiming() {}
@@ -25,7 +26,10 @@ final class UnlockTiming {
         : Optional.empty();
   }
 
-  /** Returns true for the admin key's request. The record's own approvals open the first hour. */
+  /**
+   * Returns true for an advance unlock of the admin key. It is held in reserve, because the
+   * approvals of the change itself open that key for the first hour.
+   */
   static boolean isReserve(SigningRequest request) {
     return request.key().equals(RingRecord.SWA) && AdvanceUnlock.sequence(request).isPresent();
   }

@@ -8,7 +8,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Judges a person's card by the reports of the nodes that hold or serve its key. */
+/**
+ * Derives the state of an approver's key that nodes store for them, such as usable, locked or lost,
+ * from those nodes' reports to the coordinator.
+ */
 public final class KeptCards {
   /**
    * The order in which the nodes' reports prevail: one usable copy suffices, and a card is lost

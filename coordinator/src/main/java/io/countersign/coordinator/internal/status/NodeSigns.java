@@ -20,7 +20,9 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Derives from the probes what is known of approvers' nodes, their cards, sources and satellites.
+ * Builds the signs of life ({@link Signs}) that {@code status} shows, from the coordinator's health
+ * probes. They cover approvers' nodes, the cards stored there, heartbeat sources, satellites and
+ * the devices' PKCS#11 tokens.
  *
  * @param now monotonic time
  */

@@ -6,8 +6,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Reads the keys that a request's {@code --lose-key} names. In a ring whose nodes may not read
- * {@link SigningRequest#loseKeys}, they stand at the start of the request's note.
+ * Reads the keys that a configuration change may leave unable to sign, as its proposer accepted
+ * with {@code --lose-key}. In a ring whose nodes may not read {@link SigningRequest#loseKeys}, they
+ * are listed at the start of the request's note.
  */
 public final class AcceptedLoss {
   private static final Pattern IN_NOTE = Pattern.compile("May lose for good: ([\\w,-]+)\\.");

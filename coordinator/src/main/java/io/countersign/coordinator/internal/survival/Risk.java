@@ -6,7 +6,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * A key that is not shown to survive a change.
+ * A result of {@link Survival}: a key that may be unable to sign after a configuration change,
+ * because too few of the remaining devices or approvers have proved that they still work.
  *
  * @param certain true if no further proof would help
  * @param gone what is known to be missing, as clauses

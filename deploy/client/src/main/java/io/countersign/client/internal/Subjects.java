@@ -14,7 +14,11 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Sends an item with its subject only if the ring accepts subjects. Thread-safe. */
+/**
+ * Decides whether the client sends a request with its subject, the field that describes the file
+ * behind the bytes to sign. Older rings reject the field, so for those it asks the coordinator and
+ * caches the answer. Thread-safe.
+ */
 final class Subjects {
   /** Other formats keep their requests' names, which existing rules of machines may match. */
   private static final Set<String> NAMED_AS_FILE = Set.of("rpm", "authenticode", "dsse", "cosign");

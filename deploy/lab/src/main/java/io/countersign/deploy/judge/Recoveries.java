@@ -8,7 +8,10 @@ import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Checks that the ring became whole again, and that only faults ended its processes. */
+/**
+ * Checks in the history of a chaos drill that the ring recovered after its faults, and that an
+ * injected fault explains each exit of a node's process.
+ */
 final class Recoveries {
   private static final Pattern EXIT = Pattern.compile("(\\S+): ended with exit code (\\d+)");
 

@@ -27,7 +27,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** Asks the coordinator for signatures, and notes what it is told for the judge. Thread-safe. */
+/**
+ * The client of a {@link RingTestKit}: asks the coordinator for signatures, and records requests
+ * and answers in {@link DrillFiles} for later checking. Thread-safe.
+ */
 final class Requester {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(50);

@@ -6,7 +6,10 @@ import akka.remote.artery.compress.NoInboundCompressions$;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 
-/** Recognises Artery's handshake among well-formed frames. Used by one thread at a time. */
+/**
+ * Recognises the handshake frames of Artery, Akka's transport, by which {@link LinkWatch} detects
+ * dead connections. Frames must be well-formed. Used by one thread at a time.
+ */
 final class Handshakes {
   private final HeaderBuilder header = HeaderBuilder.in(NoInboundCompressions$.MODULE$);
 

@@ -13,7 +13,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** Compares the cards that the record lists at an approvers' node with those that it has. */
+/**
+ * Checks that an approvers' node still has the people's keys that the ring's configuration says it
+ * stores. The node reports each to the coordinator as usable, locked or gone.
+ */
 final class KeptCardSurvey {
   private final String node;
   private final Ring ring;

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Counts the crashes of a node's successive cluster members. One crash only replaces the member, so
- * unlocked shares stay. A lasting one stops the node, which its supervisor then shows. Thread-safe.
+ * Counts the crashes of a node's Akka cluster member, an actor system that is replaced when it
+ * ends. The node survives a crash, so unlocked shares stay in memory. {@link #LIMIT} crashes within
+ * {@link #WINDOW} stop the node, so that its supervisor shows the fault. Thread-safe.
  */
 final class MemberCrashes {
   static final int LIMIT = 5;

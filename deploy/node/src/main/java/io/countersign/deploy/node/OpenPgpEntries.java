@@ -12,7 +12,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads OpenPGP certificates for a coordinator. */
+/**
+ * Parses an OpenPGP certificate into entries of the coordinator's {@link OpenPgpStore}, whose own
+ * module has no OpenPGP parser.
+ */
 final class OpenPgpEntries implements OpenPgpStore.Reader {
   @Override
   public Map<String, OpenPgpStore.Entry> read(Octets copies) {

@@ -13,13 +13,16 @@ import java.util.Arrays;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Holds back a node's start until its token opens its secrets. No silence is counted meanwhile. */
+/**
+ * Delays a node's start until its PKCS#11 token decrypts its secret files. The wait does not count
+ * as time without heartbeats, after which a device would disarm or erase its shares.
+ */
 final class TokenWait {
   private static final Logger LOG = LoggerFactory.getLogger(TokenWait.class);
 
   private TokenWait() {}
 
-  /** Returns at once for a node without a token. Later readings of these files need none. */
+  /** Blocks until the files open, which caches their keys. Returns at once without a token. */
   static void untilOpen(NodeConfig config) {
     String reported = "";
     for (String problem = problem(config); !problem.isEmpty(); problem = problem(config)) {

@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A running device's use of its token. It also checks the token now and then, so that a loss is
- * known before the next restart. While the token fails, only that check waits for it. Thread-safe.
+ * Reads a running device's share passphrase through its PKCS#11 token, and tests the token
+ * periodically, so that its loss is known before the next restart. While the token is known to
+ * fail, reading fails at once, and only the test waits for it. Thread-safe.
  */
 final class TokenWatch {
   static final Duration RETRY = Duration.ofSeconds(10);
@@ -94,7 +95,7 @@ final class TokenWatch {
     }
   }
 
-  /** Uses a random value, since a disarmed device must not hold its passphrase. */
+  /** Tests the token on a random value, since a disarmed device must not hold its passphrase. */
   void checkIfDue() {
     long begun = nanos.getAsLong();
     if (problem.isEmpty() && begun - calledAt < INTERVAL.toNanos()) {

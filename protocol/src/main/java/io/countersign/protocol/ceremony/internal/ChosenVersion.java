@@ -4,7 +4,10 @@ import io.countersign.protocol.evidence.internal.form.Versions;
 import java.util.Arrays;
 import java.util.Optional;
 
-/** The record versions that a ring gets only by choice: at its creation, or by an upgrade. */
+/**
+ * The versions of the configuration record that a ring gets only at its creation or by {@code ring
+ * upgrade}, each with the matching versions of the ceremony plan and the ring file.
+ */
 public enum ChosenVersion {
   V5(5, 3, 4, "0.5.0"),
   V6(6, 4, 5, "0.6.0");

@@ -5,8 +5,8 @@ import java.time.format.DateTimeParseException;
 import java.util.Optional;
 
 /**
- * The end of a console's certificate, as an entry among the cards that an approvers' node reports.
- * No card can have its name, so earlier releases ignore the entry.
+ * Encodes the expiry of the web console's certificate as an entry in the list of cards that an
+ * approvers' node reports. No card can have the entry's name, so earlier releases ignore it.
  */
 public final class ConsoleExpiry {
   public static final String NAME = "/console";

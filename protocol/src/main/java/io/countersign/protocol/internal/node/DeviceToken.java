@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A device's own, unverified report of the token that protects its secrets. Like a {@link
- * DeviceCondition}, it travels among the alarms, which nodes of every release can read.
+ * A signing device's unverified report of the PKCS#11 token that protects its secrets, for {@code
+ * status}. Like a {@link DeviceCondition}, it is encoded as entries in the device's list of alarms,
+ * because nodes of every release can read that list.
  *
  * @param state {@link #WORKS}, {@link #UNKNOWN} or the label of a problem
  * @param description the token's manufacturer, model, label and serial number

@@ -1,6 +1,6 @@
 package io.countersign.protocol.internal.node;
 
-/** The messages with which a coordinator fetches a {@link LogExcerpt}. Both travel enclosed. */
+/** The query and reply with which a coordinator fetches an excerpt of a device's audit log. */
 public sealed interface ExcerptMessage {
   /** The format version that a device must announce before it is asked. */
   int SINCE_VERSION = 6;

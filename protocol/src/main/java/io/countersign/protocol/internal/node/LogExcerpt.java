@@ -12,8 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A device's account of one stretch of its audit log. Whole entries would show the requests of keys
- * that the reader may not see. Times are Unix seconds by the device's clock.
+ * A signing device's summary of a part of its audit log, in answer to a {@link LogQuestion}. It
+ * lists votes (commitments to sign a request), uses of shares, and seals (signed checkpoints).
+ * Whole entries would show the requests of keys that the reader may not see. Times are Unix seconds
+ * by the device's clock.
  *
  * @param record the number of the device's configuration record
  * @param otherVotes the {@link #tag}s of the votes that the question excludes and whose use may

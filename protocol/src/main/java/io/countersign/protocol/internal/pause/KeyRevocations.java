@@ -14,8 +14,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Recognizes a key's own OpenPGP revocation (RFC 9580, section 5.2.4). Every byte is accounted for,
- * so that none has room for a file: a requester chooses only dates, codes and issuer ids.
+ * Recognizes a request to sign a key's own OpenPGP revocation (RFC 9580, section 5.2.4), which may
+ * go on while the key is paused. The whole structure is checked, so that no file can be hidden in
+ * it: a requester chooses only dates, codes and issuer ids.
  */
 final class KeyRevocations {
   private static final int MAX_BYTES = 4096;

@@ -14,8 +14,9 @@ import io.countersign.protocol.evidence.internal.form.Versions;
 import java.time.Instant;
 
 /**
- * One person's order to stop signing. It never expires, and a wrong clock neither prevents nor ends
- * it.
+ * One person's order to stop signing for a key, a requester or the whole ring. Each device enforces
+ * it until a quorum signs a {@link Resume}. It never expires, and a wrong clock neither prevents
+ * nor ends it.
  *
  * @param v version, 1
  * @param ring hash of the ring's record 0, 64 hex digits
@@ -24,7 +25,7 @@ import java.time.Instant;
  * @param name the key or requester; empty for the ring
  * @param reason one line; may be empty
  * @param issued epoch seconds
- * @param nonce 16 random bytes in hex, because an ended pause is never taken again
+ * @param nonce 16 random bytes in hex, for a new id: devices never accept an ended pause again
  */
 public record Pause(
     int v,
@@ -138,7 +139,7 @@ public record Pause(
     return Jws.sign("RS256", TYPE, serial, Json.write(this), card).text();
   }
 
-  /** Returns true if a request is in the scope, whether or not it is repair. */
+  /** Returns true if a request is in the scope, even if it is exempt as a {@link Repair}. */
   public boolean covers(SigningRequest request) {
     return scope.equals(RING)
         || name.equals(scope.equals(KEY) ? request.key() : request.requester());

@@ -2,7 +2,10 @@ package io.countersign.protocol.internal.pause;
 
 import java.util.List;
 
-/** The messages about pauses. They travel enclosed, and only in a ring of record version 6. */
+/**
+ * The messages with which a coordinator delivers each {@link Pause} and its end to the devices.
+ * They are wrapped by {@code DeviceProtocol.enclose}, and sent only from record version 6 on.
+ */
 public sealed interface PauseMessage {
   /**
    * Gives a device a pause. The reply is a {@link Receipt} or {@link Rejected}.

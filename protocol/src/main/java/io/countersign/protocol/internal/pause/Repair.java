@@ -11,7 +11,10 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The ways in which a request repairs damage, and so may go on during a pause. */
+/**
+ * Classifies the requests that may be signed during a {@link Pause}, because recovery from an
+ * incident needs them. An ordinary request is {@link #NONE}. See {@link Pause#stops}.
+ */
 public enum Repair {
   NONE,
   /** A record, a key's revision or consent, a member's certificate, or an unlocking. */

@@ -12,8 +12,8 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * One person's consent to end some pauses. The lists of requests need not agree among a quorum, and
- * concern only requests that the pause stops.
+ * One person's consent to end some {@link Pause}s, which takes a quorum of {@link Resumers}. It
+ * also says which of the stopped requests end or go on; the resumers' lists need not agree.
  *
  * @param v version, 1
  * @param ring hash of the ring's record 0, 64 hex digits

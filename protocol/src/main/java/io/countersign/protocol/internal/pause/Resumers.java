@@ -15,8 +15,9 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The people of one key, as a quorum that ends pauses. A role's holders count with their own cards.
- * Machines and delegates never count.
+ * Decides who may end a {@link Pause}, and whether enough of them have signed a {@link Resume}.
+ * These are the people who approve for one key. A role's holders count with their own cards.
+ * Machine approvers and delegates never count.
  *
  * @param key the admin key, if the administrators resume
  */
@@ -55,7 +56,7 @@ public record Resumers(Ring ring, String key, Instant now) {
     return suffice(people());
   }
 
-  /** Returns true if some people make the quorums of t of the key's devices. */
+  /** Returns true if the named people form a quorum at a threshold of the key's devices. */
   public boolean suffice(Collection<String> names) {
     Ring.KeySet set = ring.key(key).filter(found -> !found.deleted()).orElse(null);
     if (set == null) {

@@ -7,7 +7,7 @@ import io.countersign.protocol.evidence.Ring;
 import java.time.Instant;
 import java.util.Collection;
 
-/** A pause with its JWS. */
+/** A {@link Pause} with the JWS that its person signed. Only {@link #verified} checks the JWS. */
 public record SignedPause(Jws jws, Pause pause) {
   public static final int MAX_CHARS = 4 * 1024;
 
@@ -41,7 +41,7 @@ public record SignedPause(Jws jws, Pause pause) {
   }
 
   /**
-   * Requires room for this pause beside those in force.
+   * Requires that this pause's card has fewer than {@link #MAX_PER_CARD} pauses in force.
    *
    * @throws EvidenceException {@code quota:pauses}
    */

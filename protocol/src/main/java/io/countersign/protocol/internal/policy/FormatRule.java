@@ -16,7 +16,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Holds a request to its key's {@link FileLimits}. {@link Comparison} does so for approvals. */
+/**
+ * Refuses a request outside the signature formats to which its key is limited ({@link FileLimits}).
+ * {@link Comparison} applies the same limits to approvals.
+ */
 final class FormatRule {
   private FormatRule() {}
 

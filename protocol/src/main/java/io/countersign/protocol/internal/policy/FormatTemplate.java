@@ -26,8 +26,9 @@ import org.bouncycastle.asn1.DERSequence;
 import org.bouncycastle.asn1.DERTaggedObject;
 
 /**
- * The shape of the bytes that a format signs, with a subject's parameters. It leaves open only the
- * file or its hash, so that the signature is none of another group. No package is parsed.
+ * Checks for {@link FormatRule} that the bytes to sign have the structure of the format and
+ * parameters that the request states. Only the file or its hash may vary, so that the signature is
+ * not valid in another group of formats. No package is parsed.
  */
 record FormatTemplate(String format, Map<String, String> parameters, SignatureAlgorithm algorithm) {
   private static final int HASH_BYTES = 64;

@@ -29,8 +29,9 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The requests of a key with a format that are not made from a file: its own CSR, and signatures
- * over OpenPGP keys. Nobody has a copy of these, so a request that claims to be one must be one.
+ * Checks the two kinds of request that a key limited to file formats may sign without a file: its
+ * own CSR, and signatures over OpenPGP keys. Approvers have no copy to compare, so the bytes must
+ * prove to be what the request claims.
  */
 public final class OwnStatements {
   private static final int MAX_NAME_BYTES = 512;

@@ -10,9 +10,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The name of an unlock request that is filed together with a proposed record, for a resharing that
- * the record orders. The name only groups the requests. Devices rely on {@link
- * UnlockDocument#order}, which is the record's hash.
+ * Builds and parses the name of an advance unlock: a request to open a key's locked shares,
+ * submitted together with the proposed configuration record that reshares the key. The name only
+ * groups the two requests. Devices rely on {@link UnlockDocument#order}, the record's hash.
  */
 public final class AdvanceUnlock {
   private static final int DIGITS = 16;

@@ -2,7 +2,7 @@ package io.countersign.protocol.internal.x509;
 
 import io.countersign.protocol.thresholdrsa.Octets;
 
-/** Messages about a device's copies of certificates. They travel enclosed in another. */
+/** Messages with which a coordinator stores and reads a device's copies of issued certificates. */
 public sealed interface CopyMessage {
   /**
    * Appends lines to a device's copies of a key's certificates. Each line is a value, a space and a

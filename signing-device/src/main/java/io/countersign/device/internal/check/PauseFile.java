@@ -11,9 +11,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The file by which a site's operator pauses their own device. Its presence is the pause, and its
- * text says who paused, when and why. The device copies the text to a second file once it has
- * logged it, which shows the operator that the running build obeys the file.
+ * The file by which a site's operator pauses their own signing device. The device is paused while
+ * the file exists, and the text says who paused, when and why. Once it has logged the pause, the
+ * device confirms it by copying the text to a second file. Releases before 0.6.0 ignore the pause,
+ * and so confirm nothing.
  */
 public record PauseFile(Path path) {
   private static final int MAX_BYTES = 1024;
@@ -41,7 +42,7 @@ public record PauseFile(Path path) {
     }
   }
 
-  /** Stores a pause durably, or ends the pause if the text is empty. */
+  /** Stores a pause durably. Given no text, deletes the file, which ends the pause. */
   public void write(Optional<String> text) throws IOException {
     if (text.isPresent()) {
       DurableFiles.replace(path, (text.get() + "\n").getBytes(StandardCharsets.UTF_8));

@@ -18,11 +18,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses what people or the site's operator have paused: before a vote, before each use of a
- * share, and before a result leaves.
+ * Enforces pauses in a signing device: refuses a request that a person's {@link Pause} or the local
+ * operator has stopped. It runs before the device votes (commits to a signing attempt), before each
+ * use of a share, and before a result leaves.
  */
 record PauseCheck(Ring ring, ShareInventory holdings) {
-  /** Checks a request with its content, and returns the ledger to go on with. */
+  /** Checks a request, and returns the ledger, which notes if the content is a revocation. */
   AttemptLedger beforeVote(
       AttemptLedger ledger, PrepareChecks.Checked checked, @Nullable Octets content) {
     SigningRequest request = checked.request().request();
@@ -34,6 +35,7 @@ record PauseCheck(Ring ring, ShareInventory holdings) {
         : ledger.with(ledger.pauses().withRevocation(checked.request().id()));
   }
 
+  /** Checks a request again, without its content, since a pause may have come after the vote. */
   void afterVote(AttemptLedger ledger, Octets id, Attempt attempt) {
     SigningRequest request = ledger.request(id).orElseThrow().request();
     Repair repair =

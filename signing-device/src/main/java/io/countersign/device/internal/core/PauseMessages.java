@@ -23,11 +23,12 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * Answers the messages about pauses. The device trusts signatures, not the sender. A receipt waits
- * for its log entry (I7).
+ * Handles a signing device's messages that start, end or list pauses (orders to stop signing). The
+ * device verifies the signatures in them, and does not trust the sender. A receipt is sent only
+ * after its audit log entry is written (invariant I7).
  */
 record PauseMessages(Ring ring, Ring.Party self, UnaryOperator<Octets> identity) {
-  /** No card's quota bounds the pauses that a dishonest device vouches for. */
+  /** Caps the pauses taken on another device's receipt, since that device could invent cards. */
   private static final int VOUCHED_MAX = 1_000;
 
   /**
@@ -92,7 +93,10 @@ record PauseMessages(Ring ring, Ring.Party self, UnaryOperator<Octets> identity)
     return ended;
   }
 
-  /** Returns the time of a pause, bounded by other clocks, so that no card ends future grants. */
+  /**
+   * Returns the time before which batches and grants end with a pause. The resumers' clocks and
+   * this device's cap it, so that a postdated pause cannot end future grants.
+   */
   private static long cutoff(SignedPause pause, Collection<String> resumes, Instant now) {
     long resumed = resumes.stream().mapToLong(text -> Resume.read(text).issued()).max().orElse(0);
     long paused = Math.min(pause.pause().issued(), Math.min(resumed, now.getEpochSecond()));

@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The pauses that a device has logged. Ended ones are kept for good, so that none can be replayed;
- * each took a quorum. Immutable.
+ * The pauses (signed orders to stop signing) that a device has logged, against which it checks each
+ * request. Ended ones are kept forever, so that none can be replayed. One person cannot flood that
+ * list, because each end takes a quorum. Immutable.
  *
  * @param known by id, oldest first
  * @param revocations the latest requests whose content was an OpenPGP revocation. A vote keeps no

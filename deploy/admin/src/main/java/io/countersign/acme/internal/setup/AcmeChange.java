@@ -26,8 +26,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The part of a record that makes the issuing key an ACME key. Its limits and its machines arrive
- * together, so the machines never approve a certificate unvalidated.
+ * Builds the configuration change of {@code ca acme init}: the issuing key's limits, its validators
+ * (machine approvers that check ACME challenges) and the servers. Limits and validators come in one
+ * record, so the machines never approve a certificate unvalidated.
  *
  * @param until the end of the machines' cards
  */

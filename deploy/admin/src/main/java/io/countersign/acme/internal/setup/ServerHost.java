@@ -5,7 +5,8 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The host of the ACME server and of the CRL's publisher.
+ * Derives the URLs and command-line options of the ACME server and the CRL publisher from the name
+ * of their host.
  *
  * @param name its DNS name
  */

@@ -20,8 +20,9 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Makes a site's approvers' node a validator. A repetition keeps the cards and replaces the
- * settings.
+ * Runs {@code ca acme validator}: configures a site's approvers' node to check ACME challenges, and
+ * creates the cards (keys) with which it approves. Running it again keeps the cards and replaces
+ * the settings.
  *
  * @param networks the only ones to which it may connect
  */

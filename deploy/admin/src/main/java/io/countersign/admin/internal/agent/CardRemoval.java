@@ -31,9 +31,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Checks whether destroying a held card or console account would lose a key. Destruction needs no
- * record, so nothing can wait for proof: a known loss is refused, and an unproven survival gives a
- * warning.
+ * Checks whether destroying an approver's key that a node stores (a held card or console account)
+ * would leave a signing key without enough approvers. Destruction is immediate, so it cannot wait
+ * for the others to prove their cards: a known loss is refused, and a possible one gives a warning.
  *
  * @param losing the keys that may be lost
  */

@@ -3,7 +3,10 @@ package io.countersign.admin.internal.backup;
 import io.countersign.agent.ApproverCard;
 import java.util.List;
 
-/** A public file that asks people for their pieces of backups, for a restore or a proof. */
+/**
+ * A public file that asks custodians to help decrypt backups, for a restore or for a test ({@link
+ * Proof}). A custodian is a person whose card opens one piece of a backup's key.
+ */
 public sealed interface CustodianRequest permits Release.Request, ProofRequest {
   List<BackupHeader> headers();
 

@@ -31,8 +31,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A proof of backups and their locked shares, with people who are elsewhere. It decrypts in memory,
- * and needs no node. The locks are inside the encrypted content, so they take a second exchange.
+ * Tests for {@code backup verify} that backups decrypt and hold valid shares, when their custodians
+ * are elsewhere. Each custodian answers a {@link ProofRequest} with their piece of a backup's key.
+ * Shares that approvers' cards lock take a second exchange, because the locks are inside the
+ * encrypted content. It decrypts in memory, and needs no node.
  *
  * @param answers the files with which people answered the requests
  */

@@ -18,7 +18,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The request of a {@link Proof}. A card's answer to a lock travels as one more piece.
+ * The file that asks people to help with a {@link Proof}, a test decryption of backups. Their cards
+ * answer with pieces of the backups' keys. A card's part in opening a locked share is sent as one
+ * more piece.
  *
  * @param proof the request for the pieces of the backups' keys
  * @param locks the locks inside the backups; empty until those are decrypted

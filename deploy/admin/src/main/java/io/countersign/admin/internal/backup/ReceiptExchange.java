@@ -42,8 +42,9 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Carries the receipts of backups between this machine and the coordinator. Each machine keeps what
- * it has seen, so a coordinator that was lost gets them back from the next {@code status}.
+ * Synchronizes backup receipts (signed statements that a backup's file exists) between this machine
+ * and the coordinator. Each machine keeps what it has seen, so a coordinator that was lost gets
+ * them back from the next {@code status}.
  */
 public record ReceiptExchange(RingFolder folder, Ring ring) {
   private static final String PATH = "/v1/backup-receipts";

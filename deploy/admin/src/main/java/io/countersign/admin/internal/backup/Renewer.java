@@ -34,7 +34,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps the renewing backups of this machine's nodes current in a store. A file's name has its
+ * Writes a new backup of each of this machine's nodes that has a renewing backup, daily and after a
+ * change of its records or shares. It sends the file to a {@link BackupStore}, removes its
+ * predecessors, and delivers a receipt. {@link Renewal} calls it in a loop. A file's name has its
  * node, ring and record, so a restored node also finds the files that its former machine wrote.
  */
 final class Renewer {

@@ -15,8 +15,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The shares that proofs have shown to this machine, as one empty file for each sharing and device.
- * It keeps a routine proof of all backups from bringing a whole key to one machine.
+ * Remembers which devices' key shares this machine has decrypted while testing backups, so that
+ * {@link Proof} never brings enough shares to sign to one machine. It keeps one empty marker file
+ * for each device and generation of shares.
  */
 record SeenShares(RingFolder folder, Ring ring) {
   /** Refuses backups whose shares would complete a key here. */

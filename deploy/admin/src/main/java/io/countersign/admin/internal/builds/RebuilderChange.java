@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /**
  * Builds the ring change that makes a key's machine approvers rebuilders: its present machines, and
- * those that sites offer.
+ * those that sites offer. A rebuilder approves only files that its own site has built too.
  *
  * @param keepPeople false if people and roles lose their right for the key
  * @param until the end of new cards

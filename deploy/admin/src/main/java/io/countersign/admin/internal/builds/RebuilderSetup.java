@@ -20,7 +20,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Gives an approvers' node the directory of its site's builds. A repetition keeps its cards. */
+/**
+ * Configures an approvers' node as a rebuilder, which approves only files that match those in a
+ * directory of its site's own builds. Running it again keeps the node's cards.
+ */
 public record RebuilderSetup(RingHome here, String node) {
   /** Directories that the systemd unit hides from a node. */
   private static final List<String> HIDDEN =

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Describes a key to add without a file of keys. It gets the admin key's devices, threshold and
- * quorum.
+ * Describes a key to add to the ring when a command's options define it, and no file does. It gets
+ * the devices, threshold and quorum of the admin key, which signs the ring's configuration.
  *
  * @param approvers empty for all
  * @param imported an existing key, in place of a generated one

@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Files an {@link AdvanceUnlock} for each locked key that a proposed record reshares, so that
- * people decide on both at once, and no command has to wait for them.
+ * Submits an unlock request ({@link AdvanceUnlock}) for each locked key that a proposed
+ * configuration change reshares. Only approvers can open such a key's shares. They then decide on
+ * the change and the unlocking at once, and no command has to wait for them.
  */
 final class OrderUnlocks {
   private final Session session;
@@ -30,7 +31,10 @@ final class OrderUnlocks {
     this.session = session;
   }
 
-  /** Files those that are not open yet. Call it before approvers can see the record's request. */
+  /**
+   * Submits the unlock requests that are not open yet. Call it before approvers can see the
+   * record's request.
+   */
   void file(Configuration next, PendingRequests.Spec record, String note)
       throws IOException, InterruptedException {
     Ring ring = session.ring();
@@ -81,7 +85,10 @@ final class OrderUnlocks {
         .findFirst();
   }
 
-  /** The admin key is included for the commit, in case another key's approvers decide late. */
+  /**
+   * Returns the keys to unlock. A locked admin key is included, because it must sign the
+   * resharing's last record even if another key's approvers decide late.
+   */
   private List<String> keys(Ring ring, Configuration next) throws InterruptedException {
     Custody custody = ring.policy().custody();
     List<String> keys = new ArrayList<>();

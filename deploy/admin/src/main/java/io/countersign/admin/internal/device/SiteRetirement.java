@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Revokes the other nodes of leaving sites, in the record that orders the removal of their devices.
+ * Extends the configuration change that removes a signing device, so that it also revokes the rest
+ * of the device's site: its heartbeat source, coordinator and approvers' node. A node that the ring
+ * still needs stays, with a warning.
  *
  * @param leaving devices, which may be revoked already, or belong to no site
  * @param down the nodes that do not answer

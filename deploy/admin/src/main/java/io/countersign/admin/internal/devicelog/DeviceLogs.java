@@ -24,7 +24,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The devices' logs as one caller may see them, read through a coordinator that is not trusted.
+ * Finds out from the signing devices' audit logs what they signed, for {@code audit signatures} and
+ * {@code request list --signature}. The logs come as signed excerpts through the coordinator, which
+ * is not trusted, and can be compared with its history of requests.
  *
  * @param keys those whose requests the caller may see
  * @param requester the caller, if it sees only its own requests; otherwise empty

@@ -15,7 +15,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** One sharing of a key, and the part of a scope's period in which it could sign. */
+/**
+ * One generation of a key's shares, and the part of an audited period in which it could sign, in
+ * Unix seconds. {@link Reading} uses it to judge whether enough logs were read: a signature takes t
+ * of the n devices, so any n - t + 1 complete logs show every signature.
+ */
 record Epoch(Ring.KeySet key, long from, long to) {
   /** A record takes effect after its date, so the sharing that it ends may still sign. */
   private static final long OVERLAP_SECONDS = 3600;

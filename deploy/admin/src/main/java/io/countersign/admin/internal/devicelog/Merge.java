@@ -20,7 +20,12 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Joins the devices' votes and uses of shares with the coordinator's history, by request. */
+/**
+ * Joins the signing devices' log entries with the coordinator's history, into {@link
+ * LoggedRequest}s that say whether the two agree. A device logs a vote, which describes the request
+ * and its approvers, and later each use of its share. Entries are sorted on disk, because logs may
+ * exceed memory.
+ */
 final class Merge implements Closeable {
   private record Voted(String device, LogExcerpt.Vote vote) {}
 

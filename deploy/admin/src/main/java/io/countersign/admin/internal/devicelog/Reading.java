@@ -10,7 +10,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Reads the logs of all devices that held a scope's keys, and judges if they are enough. */
+/**
+ * Fetches the audit logs of all devices that held shares of a {@link Scope}'s keys, for one query
+ * of {@link DeviceLogs}. It then judges whether enough logs were complete to show every signature.
+ */
 final class Reading {
   private final DeviceLogs from;
   private final Scope scope;

@@ -17,7 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** One device's log as far as it has been read. Only excerpts that answer its question count. */
+/**
+ * Fetches one signing device's audit log through the coordinator, excerpt by excerpt, and tracks
+ * its gaps. An excerpt counts only if the device signed it and it repeats the question's nonce and
+ * filters, so the coordinator cannot alter or replay one.
+ */
 final class RemoteLog {
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final int BUSY_TRIES = 40;

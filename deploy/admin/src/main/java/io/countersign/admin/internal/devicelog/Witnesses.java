@@ -12,8 +12,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Compares the seals of each log with the heads that other devices recorded. That exposes a
- * rollback which the coordinator has hidden from the device.
+ * Detects entries that a signing device's audit log has lost. Each log has signed checkpoints
+ * (seals), and other devices, its witnesses, record the latest one (the head) in their own logs. A
+ * witnessed head that the log lacks exposes a rollback, even one that the coordinator has hidden
+ * from the device.
  */
 final class Witnesses implements Closeable {
   private record Sighting(String witness, HeadStatement head) {}
@@ -46,7 +48,7 @@ final class Witnesses implements Closeable {
     }
   }
 
-  /** A lost head lies between two heads of the same witness that the log still has. */
+  /** Marks one log's gaps. Each spans the witness's two intact heads around a lost one. */
   private void judge(RemoteLog log) throws IOException {
     Map<String, Long> confirmed = new HashMap<>();
     Map<String, Long> lostSince = new TreeMap<>();

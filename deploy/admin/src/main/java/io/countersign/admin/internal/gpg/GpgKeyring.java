@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The ring's keys that a requester may use, in place of gpg's secret keys.
+ * Finds a ring's key by the name, key id or user ID that a tool passes to {@code countersign-gpg}.
+ * The keys that the requester may use take the place of gpg's secret keyring.
  *
  * @param fixed the key to use whichever user ID the tool names
  */

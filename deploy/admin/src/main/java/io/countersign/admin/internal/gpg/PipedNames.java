@@ -10,7 +10,10 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Names what a tool sends through a pipe, so that approvers do not see "standard-input". */
+/**
+ * Names the data that a tool pipes to {@code countersign-gpg}, such as a git tag or an RPM header,
+ * so that approvers do not see "standard-input".
+ */
 final class PipedNames {
   private static final int HEAD_BYTES = 4096;
   private static final int MOST_CHARACTERS = 200;

@@ -9,7 +9,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The receipts of backups that this machine has signed or seen. */
+/**
+ * Reads this machine's file of backup receipts. A receipt is a signed statement that a backup's
+ * file exists, which the ring's configuration alone does not show.
+ */
 public record KeptReceipts(RingFolder folder, Ring ring) {
   public Path file() {
     return folder.path().resolve("backup-receipts");

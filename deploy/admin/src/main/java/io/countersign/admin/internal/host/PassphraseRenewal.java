@@ -33,9 +33,10 @@ import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 
 /**
- * Moves a stopped device's passphrase, and draws a new one for a new token, so that an earlier copy
- * of the disk opens no later share. The file holds the former passphrase too, for as long as a
- * share may be under it.
+ * Moves the passphrase of a stopped device's key shares to or from a PKCS#11 token, as a step of
+ * {@link SecretMove}. For a new token it generates a new passphrase and re-encrypts the shares, so
+ * that an earlier copy of the disk opens no later share. The file keeps the former passphrase too,
+ * for as long as a share may need it.
  *
  * @param file the passphrase's place under a token
  */
@@ -51,7 +52,7 @@ record PassphraseRenewal(
   private static final int MAX_BYTES = 2900;
 
   /**
-   * Carries out what an earlier run has left.
+   * Moves and renews the passphrase, skipping the steps that an interrupted run has finished.
    *
    * @param old the passphrase as its source gives it, which the caller wipes
    */
@@ -86,7 +87,7 @@ record PassphraseRenewal(
     }
   }
 
-  /** The configuration may reach the file through a link to the node's directory. */
+  /** Returns true if the configuration already names the file, perhaps through a link. */
   private boolean isInPlace() throws IOException {
     Optional<Path> named = device.passphrase().plainFile();
     return named.isPresent()

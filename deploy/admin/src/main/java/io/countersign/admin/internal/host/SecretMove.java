@@ -38,9 +38,10 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The move of a stopped node's secrets to a token, to another, or back to plain files. It proves
- * the new key, lists it, rewrites each file, and only then drops the former key. The node can start
- * after any step, and the move can be repeated or reversed from there.
+ * Moves a stopped node's secrets to a PKCS#11 token, to another, or back to plain files, for {@code
+ * node protect}. It tests the new key, lists it in {@code token.json}, rewrites each file, and only
+ * then drops the former key. The node can start after any step, and the move can be repeated or
+ * reversed from there.
  */
 public final class SecretMove {
   /** The nodes whose secrets a token can protect. */
@@ -151,7 +152,7 @@ public final class SecretMove {
     }
   }
 
-  /** The passphrase comes last, because a device reports a token by that file. */
+  /** Rewrites all secrets. The passphrase is last, since a device reports a token by that file. */
   private void rewrite(Set<Path> files, byte[] passphrase, Ring ring, SecretRewriter rewriter)
       throws IOException {
     for (Path file : files) {

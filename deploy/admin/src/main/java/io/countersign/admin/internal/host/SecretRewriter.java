@@ -17,7 +17,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Replaces a node's secret files, each in one atomic step.
+ * Rewrites a node's secret files for {@link SecretMove}, encrypted to a PKCS#11 token or plain.
+ * Each file is replaced atomically.
  *
  * @param target the protection of the new files; empty for plain ones
  * @param done gets the name of each finished step

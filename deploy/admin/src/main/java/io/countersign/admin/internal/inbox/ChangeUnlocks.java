@@ -22,8 +22,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The verified {@link AdvanceUnlock}s of a proposed record, which one decision covers together with
- * the record. Each opens shares only for the resharing that exactly this record orders.
+ * Finds and verifies the unlock requests ({@link AdvanceUnlock}) that accompany a proposed
+ * configuration record, so that an approver's one decision covers them all. Each must open a locked
+ * key's shares only for the resharing that exactly this record orders.
  */
 public final class ChangeUnlocks {
   private record Part(Approver seat, Approver.VerifiedRequest asked, UnlockDocument document) {
@@ -38,7 +39,7 @@ public final class ChangeUnlocks {
 
   private ChangeUnlocks() {}
 
-  /** Finds those in the person's inbox. Any request but an open one for a record has none. */
+  /** Finds a change's unlock requests in the person's inbox. Only an open change has any. */
   public static ChangeUnlocks of(
       Approver person, Approver.VerifiedRequest change, Optional<String> behalf)
       throws InterruptedException {
@@ -94,7 +95,10 @@ public final class ChangeUnlocks {
         .toList();
   }
 
-  /** Approves them. Call it before the record is approved, which may finish the resharing. */
+  /**
+   * Approves the unlock requests. Call it before the record is approved, which may finish the
+   * resharing.
+   */
   public void approve(Duration validFor, String comment, Listener listener)
       throws IOException, InterruptedException {
     for (Part part : parts) {
@@ -112,7 +116,7 @@ public final class ChangeUnlocks {
     }
   }
 
-  /** Refuses them, or withdraws their approvals, as {@link Dissents#submit} does. */
+  /** Refuses the unlock requests, or withdraws their approvals, as {@link Dissents#submit} does. */
   public void dissent(String act, String reason, Listener listener) throws InterruptedException {
     for (Part part : parts) {
       try {
@@ -123,7 +127,7 @@ public final class ChangeUnlocks {
     }
   }
 
-  /** An unlock request that takes no decision must not prevent the decision on the record. */
+  /** Reports a rejected decision on an unlock request, so that the one on the record goes on. */
   private static void reportRefusal(Part part, RuntimeException failure, Listener listener) {
     if (failure instanceof ApiException api && api.transientFailure()) {
       throw failure;

@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * A verified release, as one person may see it.
+ * The verified requests of a release that one approver may see, for reading or deciding on them. A
+ * release is a set of files that are approved together, with one batch request for each key.
  *
  * @param parts at least one batch
  * @param previous the unverified requests of the previous round

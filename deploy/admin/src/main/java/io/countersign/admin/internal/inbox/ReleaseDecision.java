@@ -13,7 +13,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * One decision on the batches of a release. The coordinator takes them one by one, and the failure
+ * Submits an approver's decision on a release (files approved together, in one batch request for
+ * each key), and holds the results. The coordinator takes the batches one by one, and the failure
  * of one does not keep the others from being sent.
  *
  * @param batches at least one result

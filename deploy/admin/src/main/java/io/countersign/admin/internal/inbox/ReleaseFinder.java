@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Fetches a request and the other batches of its release, and verifies that they belong together.
+ * Fetches a request and the other batches of its release, and verifies that they belong together. A
+ * release is a set of files that are approved together, with one batch request for each key.
  */
 record ReleaseFinder(Approver person, Fetch fetch) {
   private static final int NOT_FOUND = 404;

@@ -9,7 +9,10 @@ import io.countersign.protocol.internal.policy.ReleasePart;
 import java.util.List;
 import java.util.Optional;
 
-/** The requests that a typed id stands for: one, or all batches of its release. */
+/**
+ * The requests that an approver selects by giving an id to a command such as {@code approve}: a
+ * single request, or all batches of a release, which are decided together.
+ */
 public sealed interface Selection permits Selection.Single, ReleaseBatches {
   /**
    * A request that is decided alone.

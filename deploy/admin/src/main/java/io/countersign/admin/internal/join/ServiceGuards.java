@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Remembers where crypto services listen for heartbeats. No record says that, and a rebuilt service
- * or source needs it.
+ * Stores in {@code service-guards.json} the addresses at which crypto services listen for
+ * heartbeats. The ring's configuration lacks them, and they are needed to reinstall a lost service
+ * or heartbeat source.
  */
 record ServiceGuards(RingFolder folder) {
   private record Stored(int v, Map<String, String> addresses) {}

@@ -21,7 +21,8 @@ import java.util.Optional;
 import org.bouncycastle.util.BigIntegers;
 
 /**
- * A signature that a key made, by proof of the public key alone.
+ * Establishes from a public key alone that the key made a signature, and recovers the signed digest
+ * where possible. {@link SignatureLookup} then searches for the request with that digest.
  *
  * @param value with its leading zeros, as the ring releases a signature
  * @param digest the digest that its request must have, if the signature reveals one

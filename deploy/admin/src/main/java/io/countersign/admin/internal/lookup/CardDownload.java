@@ -12,7 +12,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-/** A signature and its evidence, as an approver of the key fetches them. */
+/**
+ * Runs {@code request download} for an approver who calls with their card: fetches, verifies and
+ * writes a signature and its evidence, the file that proves who requested, approved and signed.
+ */
 public record CardDownload(String id, SignedRequests.Proof proof) {
   /** Finds a signed request by its id or a unique prefix, and verifies its evidence. */
   public static CardDownload of(SignedRequests requests, String typed) throws InterruptedException {

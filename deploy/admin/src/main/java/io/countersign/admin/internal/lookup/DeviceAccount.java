@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The devices' own account of a digest.
+ * The result of searching the signing devices' audit logs for a digest. {@link SignatureLookup}
+ * uses it when the coordinator cannot prove which request a signature came from.
  *
  * @param requests a description of each request for which a device used its share, by id
  * @param gaps the reasons why a request may be missing; none if the account is complete

@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The answer for one signature.
+ * The answer of {@link SignatureLookup} to "did we sign this?" for one signature: the verdict, the
+ * key and the matching requests, and their text for the terminal.
  *
  * @param key the name of the key that made it; empty if none is known
  * @param notes reasons and caveats, which may quote untrusted text

@@ -24,7 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
-/** The signed requests that one caller may see, archived or not, and their evidence. */
+/**
+ * Searches the coordinator's history for the completed requests that one caller may see, archived
+ * or not. Also fetches and verifies a request's evidence, the file that proves who requested,
+ * approved and signed.
+ */
 public record SignedRequests(
     Ring ring, RequestSearch.History history, Evidence evidence, Listener listener) {
   private static final int ID_BYTES = 32;

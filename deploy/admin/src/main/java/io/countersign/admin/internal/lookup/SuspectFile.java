@@ -25,7 +25,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A signed file, or a detached or raw signature, of unknown origin.
+ * The input of {@link SignatureLookup}: a signed file, or a detached or raw signature, of unknown
+ * origin. It extracts the signatures, and checks them against the content.
  *
  * @param format absent for a raw signature
  */

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Finds the new address of each node of a site that gets other hosts. All ports stay. */
+/**
+ * Computes the new address of each node when a site, which is a signing device with its companion
+ * nodes, moves to other hosts. All ports stay.
+ */
 public final class SiteMove {
   private SiteMove() {}
 

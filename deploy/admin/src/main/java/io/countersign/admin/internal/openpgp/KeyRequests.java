@@ -30,7 +30,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.bouncycastle.bcpg.PublicKeyPacket;
 
-/** Asks for signatures over OpenPGP keys: one request, or one batch, which a later run resumes. */
+/**
+ * Asks the ring for the self-signatures that the {@code key openpgp} commands need, as one request
+ * or one batch. If approval takes longer than the command waits, a later run resumes it.
+ */
 public record KeyRequests(SigningSession session, SigningOptions options, Duration limit) {
   /** The receiver of a finished packet. */
   @FunctionalInterface

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The token, if any, under which new nodes generate their secrets, so that none is ever written in
- * plain. It applies to devices and approvers' nodes.
+ * Applies {@code --token} for the commands that create signing devices or approvers' nodes. It sets
+ * up the PKCS#11 token before a node generates its secrets, so that none is ever written
+ * unencrypted. Without a chosen token, all methods do nothing.
  */
 public record FirstToken(Optional<TokenChoice> choice, Listener listener) {
   public static final FirstToken NONE = new FirstToken(Optional.empty(), Listener.SILENT);

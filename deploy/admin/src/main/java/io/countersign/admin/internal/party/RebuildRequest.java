@@ -17,8 +17,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A host's request to put new nodes in the places of its lost ones. It has no signature of its own:
- * each request has one, and the words cover them all.
+ * The file that {@code ring rebuild} writes to ask an administrator to replace a host's lost nodes.
+ * The file is not signed: each join request in it is, and people compare a fingerprint in words
+ * that covers them all.
  *
  * @param ring the ring's fingerprint
  * @param requests signed join requests

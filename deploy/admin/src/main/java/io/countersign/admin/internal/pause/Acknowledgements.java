@@ -19,14 +19,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The devices' verified receipts for some pauses, or for their end. */
+/**
+ * Polls the coordinator for the signing devices' receipts of pauses, or of their end, and verifies
+ * them. So {@code pause} and {@code resume} need not trust the coordinator's claim that signing has
+ * stopped or resumed.
+ */
 final class Acknowledgements {
   /** The time for which the other devices are awaited once enough have answered. */
   private static final Duration GRACE = Duration.ofSeconds(3);
 
   private static final long FIRST_MILLIS = 50;
 
-  /** Each call costs a signature by the card. */
+  /** The longest interval between polls. They slow down because the card signs each call. */
   private static final long LONGEST_MILLIS = 2000;
 
   private final CardHolder person;

@@ -5,7 +5,10 @@ import io.countersign.client.internal.Ticker;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 
-/** A person with an open card and a way to the coordinator. */
+/**
+ * The person who runs {@code pause} or {@code resume}: their unlocked card (personal signing key),
+ * and their calls to the coordinator.
+ */
 record CardHolder(
     Ring ring, String name, String serial, Jws.Signer card, PauseCalls calls, Ticker ticker) {
   static CardHolder of(Approver person) {

@@ -18,7 +18,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * One person's pause of a key, a requester or the ring.
+ * Runs {@code countersign pause}: signs an order to stop signing for a key, a requester or the
+ * whole ring, submits it, and waits for the signing devices to acknowledge it.
  *
  * @param scope as in {@link Pause}
  * @param patience the longest wait for the devices

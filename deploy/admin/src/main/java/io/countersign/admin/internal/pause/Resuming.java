@@ -22,8 +22,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One person's consent to end the pauses of a key, a requester or the ring. The coordinator keeps
- * it until a quorum has agreed.
+ * Runs {@code countersign resume}: signs and submits one person's consent to end the pauses of a
+ * key, a requester or the ring. The coordinator keeps the consent until a quorum has agreed. The
+ * last person's run waits for the devices to acknowledge the end.
  *
  * @param scope as in {@link Pause}
  * @param keep prefixes of the ids of the open requests that go on; an empty list for all of them
@@ -69,7 +70,10 @@ public record Resuming(
     return all.stream().filter(this::isOfTarget).toList();
   }
 
-  /** Reads the signed text, whose hash the card signs, and not the coordinator's description. */
+  /**
+   * Returns true if a pause has this command's target. It reads the signed text, whose hash the
+   * card signs, and not the coordinator's description.
+   */
   private boolean isOfTarget(PauseView view) {
     return SignedPause.read(view.pause()).pause().target().equals(target());
   }

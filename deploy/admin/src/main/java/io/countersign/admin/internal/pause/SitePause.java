@@ -20,7 +20,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/** A site operator's pause of their own device. It needs no card, coordinator or record version. */
+/**
+ * Runs {@code pause --device} and {@code resume --device}, with which an operator stops a signing
+ * device on their own host, or lets it sign again. It writes or deletes the device's {@link
+ * PauseFile}, so it needs no card or coordinator, and works at every record version.
+ */
 public record SitePause(String device, PauseFile file, Ticker ticker) {
   private static final Duration INTERVAL = Duration.ofMillis(100);
 

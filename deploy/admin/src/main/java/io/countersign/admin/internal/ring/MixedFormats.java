@@ -15,7 +15,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Advises separate keys, if a key has lately signed files in several groups of formats. */
+/**
+ * Advises separate keys in {@code status}, if a key has lately signed files in unrelated formats.
+ * With such a key, a request in one format could obtain a signature that is valid in another.
+ */
 final class MixedFormats {
 
   private MixedFormats() {}

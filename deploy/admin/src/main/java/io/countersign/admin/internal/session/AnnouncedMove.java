@@ -10,9 +10,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A requester's note of the API address to which it has asked the only coordinator to move. If
- * people approve after the command has ended, the record is available only there. The address is a
- * hint: the coordinator must still prove its key.
+ * Stores the new API address when a requester proposes to move the ring's only coordinator, so that
+ * later commands try that address too. If people approve after the command has ended, the new
+ * configuration can be fetched only there. The address is a hint: the coordinator must still prove
+ * its key.
  *
  * @param folder the requester's directory
  */

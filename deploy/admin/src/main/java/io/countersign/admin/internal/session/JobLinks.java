@@ -14,8 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A CI job's connections. One TLS handshake serves the issuers' keys, the records and the requests,
- * if the verified record pins the key that the connection file names.
+ * Holds a CI job's connections to the coordinators. At first they trust the TLS keys in the job's
+ * connection file. Once the ring's configuration is verified and pins the same key, a connection is
+ * reused, which saves a TLS handshake.
  */
 final class JobLinks {
   private final Map<ConnectionFile.Coordinator, CoordinatorConnection> links =

@@ -20,7 +20,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The nodes that a host has lost, and those that take their places. */
+/**
+ * Determines for {@code ring rebuild} which nodes a host has lost, and describes the new nodes that
+ * replace them.
+ */
 record LostNodes(Ring ring, List<Ring.Party> nodes) {
   /**
    * Finds a node, and its neighbours that have no configuration here. A device that is named may

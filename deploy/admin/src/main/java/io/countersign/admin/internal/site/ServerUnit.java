@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The unit {@code countersign-serve@NAME} of the Debian package, with its home and options. */
+/**
+ * Manages the home directory and options file of {@code countersign-serve@NAME}, the Debian
+ * package's systemd unit for a server such as the ACME server.
+ */
 public record ServerUnit(String name) {
   /** The home of a server whose options name no other. */
   public static final Path HOME = Path.of("/var/lib/countersign-serve");

@@ -7,7 +7,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the files of a token that a command can use, but that systemd hides from the units. */
+/**
+ * Refuses a PKCS#11 token whose library or files are in a directory that systemd hides from a
+ * node's unit, such as {@code /home}. That token would work for the command that sets it up, and
+ * then fail in the node.
+ */
 public final class TokenReach {
   private static final Pattern HIDDEN =
       Pattern.compile("(?:^|[=:\\s\"])(/(?:home|root|tmp|var/tmp|run/user)(?![\\w.-])[^\\s\",;]*)");

@@ -17,8 +17,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Finds reasons against restarting a host's nodes on a build, without a requester. It sees their
- * records and the other devices' ports, but not whether those devices are armed or unlocked.
+ * Checks, before a host's nodes restart on a build of Countersign, that the ring approves that
+ * build and that each key keeps enough running devices to sign. It needs no API credentials: it
+ * reads the nodes' records and probes the other devices' ports. So it cannot tell whether those
+ * devices are armed or unlocked.
  */
 public final class RestartCheck {
   private static final int CONNECT_MILLIS = 3000;

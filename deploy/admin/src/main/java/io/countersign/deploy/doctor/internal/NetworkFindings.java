@@ -16,7 +16,8 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Names the network as the reason why a site does not work.
+ * Reports for {@code doctor} the network faults between this host and the coordinators: no
+ * connection, or a path that drops large packets.
  *
  * @param paths by the address of each coordinator
  */

@@ -21,7 +21,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds the ways in which one unit of a host can read another's secrets. */
+/**
+ * Checks for {@code doctor} that the systemd units of a host's nodes and servers cannot read each
+ * other's secrets.
+ */
 record Separation(RingFolder folder, Host host) {
   /** keep-apart.pl gives Java this argument, with the directories that it has closed. */
   private static final Pattern APART = Pattern.compile("\0-Dcountersign\\.apart=([^\0]+)");

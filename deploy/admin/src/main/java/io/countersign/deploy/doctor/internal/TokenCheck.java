@@ -31,7 +31,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Calls a node's PKCS#11 token once, before the checks that would each wait for it. */
+/**
+ * Checks for {@code doctor} that a node's PKCS#11 token works, and protects all of the node's
+ * secrets. The token is tested first, because the other checks would each wait for one that hangs.
+ */
 final class TokenCheck {
   private static final Duration SLOW = Duration.ofSeconds(15);
 

@@ -33,7 +33,10 @@ import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.cms.ContentInfo;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 
-/** A signed copy of a Windows or UEFI binary. The ring signs the {@link Spc.Attributes}. */
+/**
+ * The format {@code sign --as authenticode}, which writes a signed copy of a Windows or UEFI
+ * binary. The ring signs the {@link Spc.Attributes}.
+ */
 public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
   private static final String ADD = "add-signature";
   private static final String DESCRIPTION = "description";

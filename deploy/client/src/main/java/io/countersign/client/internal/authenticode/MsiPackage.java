@@ -10,7 +10,9 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** A package, patch or transform of Windows Installer. */
+/**
+ * Reads the Authenticode digest and signatures of a Windows Installer package, patch or transform.
+ */
 final class MsiPackage implements Binary {
   private static final Pattern CLASS_IDS = Pattern.compile("8[246]100c0000000000c000000000000046");
   private static final String SIGNATURE = key("\005DigitalSignature");

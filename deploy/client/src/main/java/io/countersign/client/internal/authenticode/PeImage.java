@@ -18,7 +18,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.bouncycastle.util.Pack;
 
-/** A Portable Executable: a Windows program, library or driver, or a UEFI binary. */
+/**
+ * Parses a Portable Executable for Authenticode: a Windows program, library or driver, or a UEFI
+ * binary.
+ */
 final class PeImage implements Binary {
   private static final int HEADER_POINTER = 0x3c;
   private static final int MZ = 0x5a4d;

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * All that a format's signed bytes depend on, besides the file.
+ * The inputs, besides the file, from which {@link SignatureFormat#derive} computes the bytes to
+ * sign. An approver takes them from the request, to compute the same bytes from their own copy.
  *
  * @param parameters as in a request's subject, so they are untrusted
  * @param enclosed the signed bytes, if a request encloses them. The signer has none

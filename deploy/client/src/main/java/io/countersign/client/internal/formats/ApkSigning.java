@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Recognises the shape of what apksigner signs. It asks for one signature after another, so people
- * need to know that their first approval is not the last.
+ * Recognises the bytes that Android's apksigner asks to have signed, and describes them for
+ * approvers. The tool asks for one signature for each scheme, so people need to know that their
+ * first approval is not the last.
  */
 public final class ApkSigning {
   /** Android's numbers for PSS and PKCS#1 v1.5, each with SHA-256 and SHA-512. */

@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The data of a key against which a request's parameters are checked.
+ * A signing key's public key and OpenPGP fingerprints. {@link SubjectCheck} uses them to recompute
+ * a request's bytes, and to refuse a request that states another key's fingerprint.
  *
  * @param fingerprints its OpenPGP fingerprints, in upper-case hex
  */

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Builds the subject of a raw signature's request, so that approvers see the file's SHA-256 when
- * another hash is signed.
+ * Builds the subject (the description of the file) for a raw signature's request, so that approvers
+ * see the file's SHA-256 when another hash is signed.
  */
 public final class RawSubject {
   public static final String FORMAT = "raw";

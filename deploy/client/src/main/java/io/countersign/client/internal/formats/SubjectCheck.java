@@ -22,8 +22,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The verdict on a file and a request, for approvers, rebuilders and {@code verify}. A file is
- * confirmed only if every signed byte was made again, from the file, the key and a few short
+ * Checks that a local file is the one that a request signs, and holds the verdict, for approvers
+ * and {@code verify}. The request's subject, its description of the file, is only a claim. A file
+ * is confirmed only if every signed byte was recomputed from the file, the key and a few short
  * values. The file's name is never confirmed.
  *
  * @param detail a printable clause in which "it" is the file

@@ -14,7 +14,10 @@ import org.bouncycastle.bcpg.PacketTags;
 import org.bouncycastle.openpgp.PGPPublicKey;
 import org.bouncycastle.openpgp.PGPSignature;
 
-/** A primary key, its user ids and its subkeys, each with only the signatures that verify. */
+/**
+ * Groups OpenPGP packets for {@link OpenPgpCertificate} into a primary key, its user IDs and its
+ * subkeys. Each part keeps only the signatures that verify.
+ */
 final class CertificateParts {
   private final KeyPacket first;
   private final PGPPublicKey primary;

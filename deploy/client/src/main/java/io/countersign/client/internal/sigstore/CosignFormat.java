@@ -22,7 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The signature of a container image: that of the payload from {@code cosign generate}, in base64.
+ * The format {@code sign --as cosign}, for container images. It signs the payload from {@code
+ * cosign generate}, and writes the signature in base64.
  */
 public final class CosignFormat extends JsonFormat {
   private static final String TYPE = "cosign container image signature";

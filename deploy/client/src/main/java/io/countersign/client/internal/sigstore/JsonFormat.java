@@ -37,7 +37,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** A format that cosign verifies, whose input is a JSON object that is signed as it was written. */
+/**
+ * The base of the formats that cosign verifies and whose input is a JSON object. The input is
+ * checked and outlined for approvers, and signed byte for byte as it was written.
+ */
 abstract class JsonFormat implements SignatureFormat, RebuiltInput {
   static final int MIB = 1024 * 1024;
   static final JsonMapper JSON = mapper(Long.MAX_VALUE);

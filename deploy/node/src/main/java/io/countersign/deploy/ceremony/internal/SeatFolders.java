@@ -2,7 +2,7 @@ package io.countersign.deploy.ceremony.internal;
 
 import java.nio.file.Path;
 
-/** The directories of a ceremony's participants. */
+/** Locates the directories of a key ceremony's participants, which are also called seats. */
 public final class SeatFolders {
   private SeatFolders() {}
 

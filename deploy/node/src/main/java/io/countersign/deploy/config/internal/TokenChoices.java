@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Turns an operator's words into a {@link TokenChoice}. */
+/** Builds a {@link TokenChoice} from a command's PKCS#11 URI, PIN file and variables. */
 public final class TokenChoices {
   /** The variables by which well-known libraries find their tokens. */
   private static final List<String> USUAL =

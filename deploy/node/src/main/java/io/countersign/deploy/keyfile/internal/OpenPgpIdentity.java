@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The public side of an OpenPGP key that is imported.
+ * The certificate and fingerprint of an OpenPGP key that is being imported into the ring.
  *
  * @param fingerprint of the primary key or a subkey of the certificate
  */

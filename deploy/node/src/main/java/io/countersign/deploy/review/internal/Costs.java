@@ -16,7 +16,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The warnings that go with a change. They decide nothing: {@link Survival} does. */
+/**
+ * Lists what a configuration change would lose, such as a key, a backup or the last spare device,
+ * as warnings for its proposer and approvers. The warnings block nothing: {@link Survival} does.
+ */
 public final class Costs {
   private Costs() {}
 

@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A request's claim about the file behind its bytes, and how far a copy has confirmed that.
+ * Describes for an approver the file that a request claims to sign, and says whether the approver's
+ * own copy has confirmed that claim.
  *
  * @param match present if the signature would cover the approver's copy
  */

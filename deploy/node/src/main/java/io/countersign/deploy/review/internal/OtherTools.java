@@ -19,8 +19,9 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Recognises bytes that another signing tool may have made from a file. A request without a subject
- * does not say whether its bytes are a whole file, so this goes by their kind.
+ * Guesses whether an outside tool, such as jarsigner, derived a request's bytes from a file. {@link
+ * CopyComparison} needs that when a request does not describe its file: an approver's copy may then
+ * be the right file although it differs from those bytes.
  */
 final class OtherTools {
   /** How files that embed a signature begin: ZIP, RPM, PE, MSI, PDF and ELF. */

@@ -26,7 +26,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.slf4j.LoggerFactory;
 
-/** The titles of a ring's changes, from one pass over a coordinator's records. Not thread-safe. */
+/**
+ * Gives each change of the ring's configuration a one-line title for the request history, from one
+ * pass over the coordinator's configuration records. Not thread-safe.
+ */
 public final class RecordTitles implements ChangeTitles {
   /**
    * The number of recent ring states to keep. A proposal can be read only against the state that it

@@ -17,8 +17,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The batches that one signed batch binds by its name. One verified batch thus fixes the keys,
- * lists and validity of all.
+ * Assembles and checks a release: files that are approved together, with one batch request for each
+ * key. Each batch's signed name has a hash over all the batches, so one verified batch fixes the
+ * keys, lists and validity of all.
  *
  * @param parts in the order of their positions
  * @param warnings about requests of another origin that claim to belong to the release

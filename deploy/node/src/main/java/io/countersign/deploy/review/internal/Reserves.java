@@ -11,7 +11,10 @@ import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** The reserves that a configuration gives a key, for the requests that can really be made. */
+/**
+ * Computes whether a key can sign under a configuration, and whether it has a spare device and a
+ * spare approver. {@link Costs} compares the answers before and after a change, to warn approvers.
+ */
 final class Reserves {
   private final Configuration content;
   private final KeyRecord key;

@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Decides whether a review shows all that a signature would mean. Enclosed bytes are not enough,
- * because many formats sign only hashes of a file.
+ * Decides whether the text that an approver reads (a {@link Review}) shows all that a signature
+ * would cover, so that the approval may state that the content was shown. Having the bytes to sign
+ * is not enough, because many formats sign only hashes of a file.
  */
 public final class WholeContent {
   /** The lengths of the hashes that OpenPGP and minisign give an Ed25519 key in place of a file. */

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the published releases that end, so that a health check never waits for a store.
- * Thread-safe.
+ * Caches which of a crypto service's published release statements, such as licences to install a
+ * package, expire soon or have expired. So a health check never waits for the storage. Thread-safe.
  */
 final class ReleaseSurvey {
   private static final Logger LOG = LoggerFactory.getLogger(ReleaseSurvey.class);

@@ -17,7 +17,8 @@ import javax.crypto.spec.PSource;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * An encrypted secret file: AES-256-GCM under a wrapping key, and that key under RSA-OAEP. See
+ * Encodes and parses a secret file that a PKCS#11 token protects. The content is encrypted with
+ * AES-256-GCM under a random wrapping key, and that key with RSA-OAEP to the token's key. See
  * docs/reference/formats.md.
  */
 final class Envelope {

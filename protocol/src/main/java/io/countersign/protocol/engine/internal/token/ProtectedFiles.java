@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads and writes a node's secret files, whether or not a token protects them. Each file tells by
- * itself which key opens it, so a directory works at every moment of a move. Writing never calls
- * the token. Callers wipe the secrets.
+ * Reads and writes a node's secret files, whether or not a PKCS#11 token protects them. Each file
+ * names the key that opens it, so a node can start halfway through a move to another token. Writing
+ * needs only the public key, and never calls the token. Callers wipe the secrets.
  */
 public final class ProtectedFiles {
   /** The name of the one file that needs the token at every reading. */

@@ -17,8 +17,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The token keys of a directory, as its {@code token.json} lists them. They govern the files in its
- * direct subdirectories.
+ * Reads and writes a node directory's {@code token.json}, which lists the PKCS#11 keys that encrypt
+ * ("govern") the secret files in its direct subdirectories. Also stores the tokens' PINs.
  *
  * @param keys first the key for new files, then any from which a move is unfinished
  */

@@ -3,7 +3,7 @@ package io.countersign.protocol.engine.internal.token;
 import java.util.Map;
 
 /**
- * The way to an RSA key on a PKCS#11 token.
+ * The location of an RSA key on a PKCS#11 token, and the settings needed to reach it.
  *
  * @param module the absolute path of the token's library
  * @param selector values for {@code token}, {@code serial}, {@code manufacturer} or {@code model}

@@ -27,8 +27,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The process that makes one call of a token, because a token's library can hang or crash its
- * caller. It reads a request from standard input, and answers on standard output.
+ * The main class of the child process that {@link TokenProcess} starts for each call of a PKCS#11
+ * token, because a token's library can hang or crash its caller. It finds or generates a key, or
+ * decrypts a file. The request comes on standard input, and the answer goes to standard output.
  */
 final class TokenChild {
   /** Precedes the answer, since a library may print to standard output too. */

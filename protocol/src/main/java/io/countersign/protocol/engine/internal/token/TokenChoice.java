@@ -4,7 +4,7 @@ import io.countersign.protocol.internal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A token and its PIN, as an operator gave them to a command. Secrets: the PIN. */
+/** The PKCS#11 token and PIN that an operator chose for a node's secrets. Secrets: the PIN. */
 public final class TokenChoice {
   private final Token token;
   private final byte[] pin;

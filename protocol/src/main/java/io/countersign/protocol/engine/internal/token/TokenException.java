@@ -3,7 +3,7 @@ package io.countersign.protocol.engine.internal.token;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A failed call of a token. The message has the cause and the cure. */
+/** A failed call of a PKCS#11 token. The message gives the cause and the next step. */
 public final class TokenException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -6,7 +6,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A token's key, to which a node's secrets are encrypted.
+ * The public part of an RSA key on a PKCS#11 token, to which a node's secrets are encrypted.
  *
  * @param description the token's manufacturer and model, label and serial number
  * @param hash the hash of RSA-OAEP that the token accepts

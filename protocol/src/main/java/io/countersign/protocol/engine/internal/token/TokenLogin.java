@@ -14,9 +14,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Calls a token with the PIN that a node's directory keeps. A refused PIN is noted in memory and in
- * {@code run/}, and that token does not get it again until the PIN's file is saved anew: not every
- * token announces its last try.
+ * Has a PKCS#11 token decrypt a file, with the PIN stored in a node's directory. A refused PIN is
+ * noted in memory and in {@code run/}, and is not sent to that token again until the PIN file's
+ * modification time changes. Retries could lock the token, and not every token warns of that.
  */
 record TokenLogin(Path directory, TokenKey key) {
   private static final int MAX_PIN_BYTES = 4096;
@@ -86,7 +86,7 @@ record TokenLogin(Path directory, TokenKey key) {
     return pin;
   }
 
-  /** Refuses a PIN that would only cost a try. */
+  /** Refuses an empty PIN, or one with zero bytes, which would waste a login attempt. */
   static void requirePlausible(byte[] pin, String file) throws TokenException {
     if (pin.length == 0) {
       throw new TokenException(TokenProblem.WRONG_PIN, file + " has no PIN on its first line");

@@ -1,6 +1,6 @@
 package io.countersign.protocol.engine.internal.token;
 
-/** A reason why a token does not serve its node. */
+/** A problem of the PKCS#11 token that protects a node's secrets, with the operator's remedy. */
 public enum TokenProblem {
   ABSENT("connect the token, and check that the node's user can reach it"),
   NO_ANSWER("check the token and the connection to it"),

@@ -27,7 +27,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 
 /**
- * Calls a token through a {@link TokenChild}, with a time limit. Secrets pass only through pipes.
+ * Calls a PKCS#11 token in a child process, {@link TokenChild}, with a time limit, so that a faulty
+ * library cannot hang or crash the node. Secrets pass only through pipes.
  */
 final class TokenProcess {
   private static final int MAX_ANSWER_BYTES = 256 * 1024;
@@ -35,7 +36,7 @@ final class TokenProcess {
   /** Less than the stream's buffer, so that the child's filler takes the same way as the secret. */
   private static final int CHUNK = 1024;
 
-  /** Any other variable could make a token work for a command, and not for the node's service. */
+  /** The child's inherited variables. Others could make a token work in a shell but not a unit. */
   private static final Set<String> INHERITED = Set.of("PATH", "HOME", "LANG", "LC_ALL", "LC_CTYPE");
 
   private final Token token;

@@ -3,7 +3,7 @@ package io.countersign.protocol.engine.internal.token;
 import java.util.Optional;
 
 /**
- * The result of a running device's last call of its token.
+ * The result of a running device's last call of the PKCS#11 token that protects its secrets.
  *
  * @param message the problem's cause and cure, or the empty string
  */

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The wrapping keys that this process has drawn or unwrapped, so that a node's identity costs one
- * call of its token. The key of the shares' passphrase is never among them.
+ * Caches the AES keys of token-protected files ({@link Envelope}), so that one call of the PKCS#11
+ * token opens all files that share a key. The key of the shares' passphrase is never cached.
  */
 final class WrappingKeys {
   /** The keys, by the header of their files. */

@@ -4,7 +4,10 @@ import io.countersign.protocol.evidence.Ring;
 import java.util.List;
 import java.util.Optional;
 
-/** Words the next step for a locked share, so that every message gives one that can succeed. */
+/**
+ * Builds the advice in messages about a locked share, which only a quorum of approvers can open:
+ * run {@code key unlock}, but first give a role another holder if too few people are left.
+ */
 public final class UnlockHint {
   private UnlockHint() {}
 

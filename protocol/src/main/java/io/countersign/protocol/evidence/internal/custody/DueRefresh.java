@@ -12,12 +12,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The keys whose refresh interval has elapsed, and which only people can refresh.
+ * The keys that are due for a refresh (new shares for the same public key) and need people to order
+ * it. The coordinator uses this for reminders and for {@code status}.
  *
  * @param since the time at which the first of them became due
  */
 public record DueRefresh(List<String> keys, Instant since) {
-  /** Returns them, if there are any. A key stays due until its refresh is committed. */
+  /** Returns the due keys, if there are any. A key stays due until its refresh is committed. */
   public static Optional<DueRefresh> of(Ring ring, Instant now) {
     Custody custody = ring.policy().custody();
     Map<String, Instant> due = new TreeMap<>();

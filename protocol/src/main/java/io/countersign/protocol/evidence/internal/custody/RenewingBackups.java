@@ -8,8 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The renewing backups of a record. Such an entry approves a node's custodians, and names no
- * sharing or lock, so the node writes a new file after each refresh with no further approval.
+ * Finds the renewing backups in a ring's configuration. Such an entry approves who can open a
+ * node's backups, but is tied to no generation of shares. So the node's host can write a new file
+ * after each refresh of the shares with no further approval.
  */
 public final class RenewingBackups {
   public static final String KIND = "renewing-backup";

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The limits of a key as people type and read them. */
+/** Parses and prints a key's limits: the names, lifetimes and formats that it may sign. */
 public final class LimitText {
   private LimitText() {}
 

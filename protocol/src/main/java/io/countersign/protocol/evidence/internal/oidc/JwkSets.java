@@ -8,7 +8,7 @@ import java.util.Base64;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Reads an issuer's published keys. */
+/** Reads the RSA keys that an OIDC issuer publishes, which verify the tokens of CI jobs. */
 public final class JwkSets {
   private static final String CHECK = "oidc:keys";
 

@@ -18,8 +18,9 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * The statement that an approval must make to count for a request, by its key's {@link FileLimits}.
- * It follows from the request's fields, to which {@code FormatRule} holds the bytes.
+ * Computes how closely an approver must have checked a request's content ({@link Seen}) for the
+ * approval to count under the key's {@link FileLimits}. It uses only the request's fields; {@code
+ * FormatRule} checks that the bytes fit those.
  *
  * @param document the name of the request's file, or of the entry that needs the most
  */

@@ -4,7 +4,10 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SigningRequest;
 import java.util.regex.Pattern;
 
-/** Recognizes the requests that expired cards may make and approve. */
+/**
+ * Recognizes the requests that approvers may still make and approve with expired cards: a renewal,
+ * and the unlocking of the admin key, which signs that renewal.
+ */
 public final class RenewalRequests {
   private static final Pattern NAME = Pattern.compile("renewal-[0-9]+-of-.+");
 

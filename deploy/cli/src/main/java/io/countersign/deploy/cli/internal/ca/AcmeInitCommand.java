@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign ca acme init}. */
+/** {@code countersign ca acme init}: gives a ring a root CA and an issuing key for ACME. */
 @Writes({DefaultOutput.WELCOME, DefaultOutput.ROOT_CERTIFICATE})
 @Command(
     name = "init",

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign ca acme servers}. */
+/** {@code countersign ca acme servers}: sets up the ACME and CRL servers on this host. */
 @Command(
     name = "servers",
     description = {

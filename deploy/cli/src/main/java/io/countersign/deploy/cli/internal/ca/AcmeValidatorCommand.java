@@ -17,7 +17,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign ca acme validator}. */
+/** {@code countersign ca acme validator}: makes this site check ACME challenges. */
 @Writes(DefaultOutput.VALIDATOR)
 @Command(
     name = "validator",

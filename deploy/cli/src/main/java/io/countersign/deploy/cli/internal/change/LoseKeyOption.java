@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
 
-/** The option of every command that can take a device or a card from a key. */
+/**
+ * The option {@code --lose-key}, with which a user accepts that removing a device or an approver
+ * may leave a key unable to sign.
+ */
 public final class LoseKeyOption {
   @Option(
       names = "--lose-key",

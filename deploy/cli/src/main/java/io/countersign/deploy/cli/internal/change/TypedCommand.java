@@ -11,7 +11,10 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParseResult;
 
-/** Recovers a command line for its repetition. */
+/**
+ * Reconstructs the command line that the user typed, so that {@code status} can tell them to repeat
+ * a command that has steps left.
+ */
 final class TypedCommand {
   private TypedCommand() {}
 

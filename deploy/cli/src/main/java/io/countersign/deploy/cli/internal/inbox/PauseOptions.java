@@ -18,7 +18,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The target and the wait of {@code pause} and {@code resume}. */
+/**
+ * The options that {@code pause} and {@code resume} share: the target, and how long to wait for the
+ * devices. Also prints their result.
+ */
 final class PauseOptions {
   @Option(names = "--key", paramLabel = "KEY", description = "One key, for all requesters.")
   private Optional<String> key = Optional.empty();

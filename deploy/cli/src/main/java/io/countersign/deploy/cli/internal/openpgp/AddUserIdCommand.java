@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign key openpgp add-user-id}. */
+/** {@code countersign key openpgp add-user-id}: adds a user ID to an OpenPGP key. */
 @Command(
     name = "add-user-id",
     description = {

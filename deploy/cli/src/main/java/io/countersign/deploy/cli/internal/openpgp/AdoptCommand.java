@@ -26,7 +26,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign key openpgp adopt}. */
+/** {@code countersign key openpgp adopt}: makes a ring key a signing subkey of an offline key. */
 @Writes(DefaultOutput.ADOPTION_SCRIPT)
 @Command(
     name = "adopt",

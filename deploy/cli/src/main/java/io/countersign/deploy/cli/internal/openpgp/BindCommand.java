@@ -8,7 +8,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign key openpgp bind}. */
+/** {@code countersign key openpgp bind}: makes a ring key a signing subkey of another. */
 @Command(
     name = "bind",
     description = {

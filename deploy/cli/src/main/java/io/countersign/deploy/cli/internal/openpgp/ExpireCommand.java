@@ -9,7 +9,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign key openpgp expire}. */
+/** {@code countersign key openpgp expire}: sets the expiry of an OpenPGP key or subkey. */
 @Command(
     name = "expire",
     description = {

@@ -36,7 +36,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign key openpgp gpg}: the signing half of {@code countersign-gpg}. */
+/**
+ * {@code countersign key openpgp gpg}: signs or lists keys, given gpg's arguments. Tools such as
+ * git reach it through {@code countersign-gpg}, which they call in place of gpg.
+ */
 @Command(
     name = "gpg",
     description = {

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code countersign key openpgp revoke}. */
+/** {@code countersign key openpgp revoke}: revokes a subkey, or makes a revocation certificate. */
 @Command(
     name = "revoke",
     description = {

@@ -9,7 +9,11 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** A kind of file that a command names itself, and declares with {@link Writes}. */
+/**
+ * The kinds of file that commands write under a default name, each with a test for that name. A
+ * command declares its kinds with {@link Writes}. Under sudo it runs as the service user, and root
+ * uses these tests to decide which files to copy back to the caller.
+ */
 public enum DefaultOutput {
   JOIN,
   WELCOME,

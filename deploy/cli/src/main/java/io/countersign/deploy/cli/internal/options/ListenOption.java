@@ -5,7 +5,7 @@ import io.countersign.deploy.config.Endpoint;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** The {@code --listen} of a command that makes further keys. */
+/** The option {@code --listen}: the address at which devices join a ceremony that adds keys. */
 public final class ListenOption {
   @Option(
       names = "--listen",

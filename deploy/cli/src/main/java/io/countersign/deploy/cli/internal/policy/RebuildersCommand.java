@@ -17,7 +17,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code countersign key rebuilders}. */
+/** {@code countersign key rebuilders}: has a key sign only files that the sites have built too. */
 @Command(
     name = "rebuilders",
     description = {

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import picocli.CommandLine;
 
-/** Suggests commands for a word that names none. */
+/** Suggests commands when the user types an unknown one. */
 final class Suggestions {
   private static final int MOST = 4;
 

@@ -13,8 +13,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks that a {@link Life} signs nothing that is paused (I2). A pause binds a device from its log
- * entry on, and the ring once it is called stopped, until a quorum of people has signed its end.
+ * Checks that nothing paused is signed in a {@link Life}, a simulated run of a ring (invariant I2).
+ * A device must not use its share once it has logged a pause. Once the coordinator reports
+ * "stopped", no threshold of devices may. Both hold until a quorum of people has signed the pause's
+ * end.
  */
 final class PauseChecker {
   private final Trace trace;

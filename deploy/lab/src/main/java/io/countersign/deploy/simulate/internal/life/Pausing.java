@@ -17,7 +17,10 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** The events of a {@link Life} that pause and resume signing. {@link PauseChecker} judges them. */
+/**
+ * Pauses signing, tries to sign, and resumes, as events of a {@link Life}, a simulated run of a
+ * ring. {@link PauseChecker} checks that nothing paused was signed.
+ */
 final class Pausing {
   /** Longer than the interval at which the coordinator asks the devices for their pauses. */
   private static final Duration SPREADING = Duration.ofSeconds(8);

@@ -34,7 +34,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Compares requests with the files of the same names below a builder's directory. Not thread-safe.
+ * Compares a request's files with those of the same names in the directory of a site's own builds,
+ * so that the site approves only what it has reproduced. Not thread-safe.
  */
 public final class BuildFolder {
   private static final int MAX_FILES = 100_000;
