@@ -170,9 +170,12 @@ final class TokenProcess {
     byte[] result = new byte[in.readInt()];
     in.readFully(result);
     if (!problem.isEmpty()) {
+      boolean padded = pin.length > 0 && (pin[0] == ' ' || pin[pin.length - 1] == ' ');
+      boolean refused = problem.equals(TokenProblem.WRONG_PIN.name());
       throw new TokenException(
           TokenProblem.valueOf(problem),
-          new String(result, StandardCharsets.UTF_8).replaceAll("\\p{C}", "?"),
+          new String(result, StandardCharsets.UTF_8).replaceAll("\\p{C}", "?")
+              + (refused && padded ? " (it begins or ends with a space)" : ""),
           description);
     }
     return result;

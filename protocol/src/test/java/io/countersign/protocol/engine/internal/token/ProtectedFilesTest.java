@@ -90,6 +90,14 @@ class ProtectedFilesTest {
   }
 
   @Test
+  void aRefusalNamesASpaceAfterThePin() throws Exception {
+    Token token = SoftToken.in(hsm).choice().tokenOf("amber");
+    byte[] pin = (SoftToken.PIN + " ").getBytes(StandardCharsets.UTF_8);
+    assertThatThrownBy(() -> new TokenChoice(token, pin).prove("amber", false))
+        .hasMessageContaining("ends with a space");
+  }
+
+  @Test
   void aKeyThatCanLeaveItsTokenIsRefused() throws Exception {
     SoftToken token = SoftToken.in(hsm);
     token.tool(
