@@ -48,6 +48,11 @@ final class MinisignKey {
 
   private MinisignKey() {}
 
+  /** Returns true if the text has the base64 that begins an encrypted or a plain secret key. */
+  static boolean isIn(byte[] file) {
+    return PemBlock.contains(file, "RWRTY0Iy") || PemBlock.contains(file, "RWQAAEIy");
+  }
+
   static boolean recognises(byte[] file) {
     return !PemBlock.contains(file, "-----BEGIN ")
         && START.matcher(new String(file, StandardCharsets.ISO_8859_1)).find();

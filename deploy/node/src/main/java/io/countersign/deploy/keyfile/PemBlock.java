@@ -21,8 +21,7 @@ final class PemBlock {
   private PemBlock() {}
 
   /**
-   * Returns the bytes of a PEM file's first private key, or a copy of a DER file. The caller wipes
-   * them.
+   * Returns the bytes of a PEM file's private key, or a copy of a DER file. The caller wipes them.
    *
    * @throws CheckFailed {@code import:form} if there is no block or it is not base64, {@code
    *     import:type} if no block is a private key, {@code import:encryption} for legacy PEM
@@ -65,6 +64,19 @@ final class PemBlock {
     throw new CheckFailed(
         "import:type",
         "it holds no RSA or Ed25519 private key, but: " + other.replaceAll("[^ -~]", "?"));
+  }
+
+  /** Returns the number of PEM blocks that begin a private key of any type. */
+  static int privateKeys(byte[] file) {
+    byte[] ending = ascii("PRIVATE KEY");
+    int count = 0;
+    for (int at = indexOf(file, BEGIN, 0); at >= 0; at = indexOf(file, BEGIN, at + 1)) {
+      int to = indexOf(file, DASHES, at + BEGIN.length);
+      if (to >= 0 && Arrays.equals(file, to - ending.length, to, ending, 0, ending.length)) {
+        count++;
+      }
+    }
+    return count;
   }
 
   static CheckFailed damaged() {

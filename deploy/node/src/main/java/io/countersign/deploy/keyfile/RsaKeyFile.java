@@ -52,6 +52,7 @@ public final class RsaKeyFile {
     KeyLocation location = KeyLocation.of(file);
     byte[] bytes = content(location.file());
     try {
+      refuseSeveral(bytes);
       if (OpenPgpPackets.recognises(bytes) || !location.fingerprint().isEmpty()) {
         return OpenPgpSecretKey.choose(bytes, location.fingerprint()).open(passphrase);
       }
@@ -68,6 +69,19 @@ public final class RsaKeyFile {
       }
     } finally {
       Arrays.fill(bytes, (byte) 0);
+    }
+  }
+
+  /** Refuses joined key files. The readers of OpenPGP and minisign count their own keys. */
+  private static void refuseSeveral(byte[] file) {
+    int keys =
+        PemBlock.privateKeys(file)
+            + (PemBlock.contains(file, "-----BEGIN PGP PRIVATE KEY") ? 1 : 0)
+            + (MinisignKey.isIn(file) ? 1 : 0);
+    if (keys > 1) {
+      throw new CheckFailed(
+          "import:type",
+          "it holds several private keys: put the one to import into a file of its own");
     }
   }
 

@@ -10,6 +10,7 @@ import io.countersign.protocol.thresholdrsa.ImportedKey;
 import io.countersign.protocol.thresholdrsa.InsecureExistingKeys;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +24,7 @@ import java.security.cert.Certificate;
 import java.security.spec.RSAPublicKeySpec;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bouncycastle.asn1.ASN1Encodable;
@@ -102,6 +104,33 @@ class RsaKeyFileTest {
             .waitFor();
     assumeTrue(exit != 127, "this system has no ssh-keygen");
     assertThat(exit).as(arguments).isZero();
+  }
+
+  @Test
+  void refusesASecondPrivateKeyButNoCertificate() throws IOException {
+    String key = block("PRIVATE KEY");
+    String certificate = block("CERTIFICATE");
+    assertThat(read(ascii(certificate + key + certificate)).modulusBits()).isEqualTo(2048);
+    assertRefused(
+        "import:form",
+        () -> read(ByteBuffer.allocate(2 * pkcs8.length).put(pkcs8).put(pkcs8).array()));
+
+    for (String other :
+        List.of(
+            key,
+            key.substring(0, 100) + "\n",
+            block("OPENSSH PRIVATE KEY"),
+            block("EC PRIVATE KEY"),
+            block("PGP PRIVATE KEY BLOCK"),
+            "untrusted comment: minisign\nRWRTY0Iy" + "A".repeat(203) + "=\n")) {
+      for (String file : List.of(key + certificate + other, other + key)) {
+        assertThatThrownBy(() -> read(ascii(file))).hasMessageContaining("several private keys");
+      }
+    }
+  }
+
+  private String block(String label) {
+    return new String(pem(label, pkcs8), StandardCharsets.US_ASCII);
   }
 
   @Test
