@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,10 @@ public final class CoordinatorConnection {
   private static final int OK = 200;
   private static final int MAX_ANSWER = EvidenceFile.MAX_OCTETS;
   private static final ObjectMapper LENIENT = new ObjectMapper();
+
+  /** Java's words for a TLS handshake that the server has ended. */
+  private static final Pattern REJECTED =
+      Pattern.compile("Received fatal alert|Remote host (terminated|closed)");
 
   private final String coordinator;
   private final @Nullable Requester requester;
@@ -266,8 +271,21 @@ public final class CoordinatorConnection {
                 + (requester == null
                     ? "): check your network, and ask an administrator whether the ring runs and your"
                         + " connection file is current"
-                    : "): run countersign doctor on its machine, or start a local ring with countersign up. If every coordinator is lost, see docs/operate/recovery.md"));
+                    : "): run countersign doctor on its machine, or start a local ring with countersign up. If every coordinator is lost, see docs/operate/recovery.md"
+                        + refusalHint(cause, reason)));
     failure.initCause(cause);
     return failure;
+  }
+
+  /**
+   * Returns advice if the coordinator ended the connection, as it does for a revoked certificate.
+   */
+  private static String refusalHint(Throwable cause, String reason) {
+    boolean ended =
+        Coordinators.CLOSED.matcher(reason + " " + cause.getMessage()).find()
+            || REJECTED.matcher(reason).find();
+    return ended
+        ? ". It ended the connection: if that repeats, probably this requester was revoked or its certificate has expired, so ask an administrator for new credentials"
+        : "";
   }
 }

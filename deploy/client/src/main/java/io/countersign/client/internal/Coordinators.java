@@ -29,7 +29,7 @@ public final class Coordinators {
   private static final Duration LARGE_UPLOAD = Duration.ofSeconds(60);
 
   /** How Java's HTTP client says that a connection ended before the answer. */
-  private static final Pattern CLOSED =
+  static final Pattern CLOSED =
       Pattern.compile("EOF reached|received no bytes|closed locally|Connection reset|Broken pipe");
 
   private static final long PAUSE_MILLIS = 200;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.Deadline;
@@ -133,14 +134,36 @@ class CertificateRenewalTest {
     assertThat(ring.sequence()).isEqualTo(2);
   }
 
+  @Test
+  void aRevokedCallerIsToldTheLikelyCause(@TempDir Path folder) throws Exception {
+    Ring later = MADE.freshRing();
+    MADE.take(later, RingChange.of(later).revoke(DEVICE));
+    HttpsServer server = serve(later, folder);
+    CoordinatorConnection connection = connect(server, folder);
+    try {
+      assertThatThrownBy(() -> connection.send("/ping", Duration.ofMinutes(1), get -> get))
+          .hasMessageContainingAll("cannot be reached", "was revoked", "ask an administrator");
+    } finally {
+      server.stop(0);
+    }
+    assertThatThrownBy(() -> connection.send("/ping", Duration.ofMinutes(1), get -> get))
+        .hasMessageContaining("cannot be reached")
+        .hasMessageNotContaining("revoked");
+  }
+
   private static HttpsServer serve(Ring renewed, Path folder) throws IOException {
     Clock clock = Clock.systemUTC();
     TlsKeys served = new TlsFiles(MADE, COORDINATOR, folder).keys();
     HttpsServer server =
         HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    RingTls tls = new RingTls(served, renewed, PeerPolicy.cluster(renewed), clock);
     server.setHttpsConfigurator(
-        new HttpsConfigurator(
-            new RingTls(served, renewed, PeerPolicy.cluster(renewed), clock).context()));
+        new HttpsConfigurator(tls.context()) {
+          @Override
+          public void configure(HttpsParameters parameters) {
+            parameters.setSSLParameters(tls.parameters());
+          }
+        });
     server.createContext(
         "/ping",
         exchange -> {
