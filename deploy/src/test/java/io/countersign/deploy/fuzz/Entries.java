@@ -6,6 +6,8 @@ import io.countersign.client.internal.link.BroadcastParts;
 import io.countersign.client.internal.link.DeliveryParts;
 import io.countersign.client.internal.link.JoseParts;
 import io.countersign.client.internal.link.MirrorParts;
+import io.countersign.client.internal.openpgp.KeyboxParts;
+import io.countersign.coordinator.http.internal.FramingParts;
 import io.countersign.protocol.engine.internal.token.ProtectionParts;
 import io.countersign.protocol.internal.link.LayerParts;
 import io.countersign.protocol.internal.link.SuiteParts;
@@ -32,6 +34,8 @@ public final class Entries {
     single("documents", Documents::new);
     single("envelopes", Envelopes::new);
     single("evidence", EvidenceBundles::new);
+    single("http-framing", FramingParts::requests);
+    single("keybox", KeyboxParts::records);
     single("keys", KeyFiles::new);
     single("links", Links::new);
     single("logs", NodeLogs::new);
