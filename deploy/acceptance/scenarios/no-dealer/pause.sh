@@ -15,8 +15,6 @@ says 0 '^still paused: the ring; agreed by ada' at ada resume --all
 must json '.state == "resumed"' at bo resume --all
 soon 0 'ada, bo ended a pause of the ring' cat posts
 has posts 'cy paused the ring'
-rm "$nodes/coordinator/notify.conf"
-stop_listening "$PWD/posts"
 
 says 0 '^paused: device amber' cs pause --device amber --reason 'the coordinator lies'
 stop_and_start_nodes amber
@@ -24,6 +22,9 @@ await_up amber
 finds device-paused 'device amber'
 has said 'the coordinator lies'
 says 0 'device amber: is paused at its site' at ada status
+soon 0 'Device amber is paused at its site' cat posts
+rm "$nodes/coordinator/notify.conf"
+stop_listening "$PWD/posts"
 must cs pause --device basalt --reason 'the coordinator lies'
 file=$(document)
 approve "$(ask sign "$file")" ada bo

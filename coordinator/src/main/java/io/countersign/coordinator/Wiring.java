@@ -35,6 +35,7 @@ import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.internal.notice.QueuedListener;
 import io.countersign.coordinator.internal.notice.RefreshReminder;
+import io.countersign.coordinator.internal.notice.SitePauseWatch;
 import io.countersign.coordinator.internal.pause.PauseBoard;
 import io.countersign.coordinator.internal.pause.PauseRelay;
 import io.countersign.coordinator.internal.request.RecordOrder;
@@ -216,6 +217,11 @@ final class Wiring {
             context, timers, InternalMessage.Supervision::new, index, parts, setup.standbys());
     if (!listener.equals(ApprovalListener.NONE)) {
       context.spawn(RefreshReminder.create(ring, setup.clock(), notices), "refresh-reminder");
+      context.spawn(
+          SitePauseWatch.create(
+              board::latest,
+              (device, paused) -> ofPauses.devicePauseChanged(ring.snapshot(), device, paused)),
+          "site-pauses");
     }
     this.mandates = new MandateRouter<>(requests, index);
     this.search =

@@ -49,6 +49,12 @@ public interface ApprovalListener {
   /** Reports a pause once when it begins, and once when a quorum ends it. */
   default void pauseChanged(Ring ring, PauseView pause) {}
 
+  /**
+   * Reports that a site's operator has paused or resumed a device. A restart or takeover repeats
+   * the pauses in force.
+   */
+  default void devicePauseChanged(Ring ring, String device, boolean paused) {}
+
   /** Reports a refresh that waits for people, every minute while it is due. */
   default void refreshDue(Ring ring, DueRefresh due, Instant now) {}
 }

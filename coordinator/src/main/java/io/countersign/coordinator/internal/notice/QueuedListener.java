@@ -58,6 +58,11 @@ public final class QueuedListener implements ApprovalListener {
   }
 
   @Override
+  public void devicePauseChanged(Ring ring, String device, boolean paused) {
+    executor.execute(() -> listener.devicePauseChanged(ring, device, paused));
+  }
+
+  @Override
   public void refreshDue(Ring ring, DueRefresh due, Instant now) {
     executor.execute(() -> listener.refreshDue(ring, due, now));
   }

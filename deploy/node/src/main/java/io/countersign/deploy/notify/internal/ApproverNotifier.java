@@ -147,12 +147,21 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
   public void pauseChanged(Ring ring, PauseView pause) {
     Notice notice = Notice.ofPause(ring, pause);
     UUID id = UUID.nameUUIDFromBytes((notice.event() + pause.id()).getBytes(UTF_8));
+    sendApart("pause", notice, id);
+  }
+
+  @Override
+  public void devicePauseChanged(Ring ring, String device, boolean paused) {
+    sendApart("device", Notice.ofDevicePause(ring, device, paused), UUID.randomUUID());
+  }
+
+  private void sendApart(String kind, Notice notice, UUID id) {
     dispatch(
-        queue("pause"),
+        queue(kind),
         config ->
             messages(config, notice, id)
                 .forEach(
-                    one -> offer(queue("pause-" + one.channel()), one.where(), one.delivery())));
+                    one -> offer(queue(kind + "-" + one.channel()), one.where(), one.delivery())));
   }
 
   /** Sends one reminder a week. Every coordinator derives the same id for it. */

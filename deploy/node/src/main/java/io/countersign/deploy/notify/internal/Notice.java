@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param v the format version, 1
  * @param event {@code request.waiting}, {@code request.reminder}, {@code request.refusal}, {@code
- *     request.ended}, {@code pause.started}, {@code pause.ended}, {@code refresh.due} or {@code
- *     test}
+ *     request.ended}, {@code pause.started}, {@code pause.ended}, {@code device.paused}, {@code
+ *     device.resumed}, {@code refresh.due} or {@code test}
  * @param request the request's id
- * @param name the document's name, which the requester chose
+ * @param name the document's name, which the requester chose; or that of a paused or resumed device
  * @param validUntil the end of the request's validity, in ISO 8601
  * @param people the people who can approve now; for a refusal, the other approvers and the
  *     requester
@@ -76,6 +76,8 @@ public record Notice(
   static final String REFUSAL = "request.refusal";
   static final String ENDED = "request.ended";
   static final String REFRESH_DUE = "refresh.due";
+  static final String DEVICE_PAUSED = "device.paused";
+  static final String DEVICE_RESUMED = "device.resumed";
   static final String TEST = "test";
 
   /** The fields of a {@link PauseView} that a notice has. The time is in ISO 8601. */
@@ -194,20 +196,33 @@ public record Notice(
 
   /** Returns the reminder of a refresh, for the administrators. */
   static Notice ofRefresh(Ring ring, DueRefresh due) {
+    return forAdministrators(ring, REFRESH_DUE, "", "A refresh is due for " + due.text());
+  }
+
+  /** Returns the notice of a site's own pause or its end, for the administrators. */
+  static Notice ofDevicePause(Ring ring, String device, boolean paused) {
+    return forAdministrators(
+        ring,
+        paused ? DEVICE_PAUSED : DEVICE_RESUMED,
+        device,
+        "Device %s is %s at its site".formatted(device, paused ? "paused" : "no longer paused"));
+  }
+
+  private static Notice forAdministrators(Ring ring, String event, String name, String summary) {
     List<String> people =
         new Resumers(ring, RingRecord.SWA, Instant.EPOCH).people().stream().sorted().toList();
     return new Notice(
         1,
-        REFRESH_DUE,
+        event,
         ring.name(),
         "",
         "",
         "",
-        "",
+        name,
         "",
         people,
         "",
-        "A refresh is due for " + due.text(),
+        summary,
         "",
         Map.of(),
         Map.of(),

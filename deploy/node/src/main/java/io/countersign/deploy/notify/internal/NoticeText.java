@@ -43,6 +43,11 @@ final class NoticeText {
                   + (notice.reason().isEmpty() ? "none given" : Remarks.quoted(notice.reason()))),
           "Your console and 'countersign inbox' show what is paused now.");
     }
+    if (List.of(Notice.DEVICE_PAUSED, Notice.DEVICE_RESUMED).contains(notice.event())) {
+      return List.of(
+          "'countersign status' shows which keys of ring %s can sign.".formatted(notice.ring()),
+          "During a pause, 'countersign doctor' at the site says who paused, when and why.");
+    }
     if (notice.event().equals(Notice.REFRESH_DUE)) {
       return List.of(
           "One administrator of ring %s runs 'countersign key refresh --all --card CARD', and the approvers then decide."

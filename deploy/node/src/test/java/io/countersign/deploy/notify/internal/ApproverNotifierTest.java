@@ -166,6 +166,23 @@ class ApproverNotifierTest {
   }
 
   @Test
+  void mailsThatADeviceIsPausedAtItsSite() throws Exception {
+    configureMail("none");
+    TestPeople people = new TestPeople(RING);
+    Ring ring = RING.freshRing();
+    people.take(ring, people.handOver(ring, "ada", "bo"));
+
+    notifier.devicePauseChanged(ring, "device-1", /* paused= */ true);
+
+    assertThat(smtp.waitForIncomingEmail(60_000, 1)).isTrue();
+    assertThat(smtp.getReceivedMessages()[0].getSubject())
+        .endsWith("Device device-1 is paused at its site");
+    assertThat(smtp.getReceivedMessages()[0].getContent().toString())
+        .contains("countersign doctor")
+        .doesNotContain("decide");
+  }
+
+  @Test
   void mailsWhoPausedWhenAndWhy() throws Exception {
     configureMail("none");
     TestPeople people = new TestPeople(RING);
