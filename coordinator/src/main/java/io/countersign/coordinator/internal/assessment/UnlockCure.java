@@ -3,7 +3,6 @@ package io.countersign.coordinator.internal.assessment;
 import io.countersign.coordinator.LocksView;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.evidence.internal.access.UnlockHint;
 import java.util.List;
 import java.util.Optional;
@@ -30,23 +29,12 @@ final class UnlockCure {
     return List.of(handOverRole(shares, key, stuck.get(0)), unlock);
   }
 
-  /** Returns true if a lock opens only when a person asks, who then counts for the request. */
   private static boolean needsOwnCard(Shares shares, Ring.KeySet key, List<String> devices) {
-    Ring ring = shares.ring();
-    Roster roster = Roster.of(ring.configuration());
-    List<SampleRequest> requests = SampleRequest.ofUnlock(ring, key.name());
     return devices.stream()
         .flatMap(device -> shares.lock(key, device).stream())
-        .map(
-            lock ->
-                requests.stream()
-                    .filter(one -> one.count(roster, lock.agents(), any -> true) >= lock.need())
-                    .toList())
         .anyMatch(
-            able ->
-                !able.isEmpty()
-                    && able.stream()
-                        .allMatch(one -> ring.policy().person(one.requester()).isPresent()));
+            lock ->
+                UnlockAdvice.needsOwnCard(shares.ring(), key.name(), lock.agents(), lock.need()));
   }
 
   /**

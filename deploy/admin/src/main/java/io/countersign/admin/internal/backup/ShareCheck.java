@@ -119,8 +119,8 @@ final class ShareCheck implements Archive.Visitor {
       if (!copy.locks().contains(CopyEntries.lock(key.name(), lock.group().keepers()))) {
         throw new AdminException(
             Reason.REFUSED,
-            "the share of key %s at %s is locked for other cards than this backup was approved for, as after a change of people: run 'countersign key unlock %s' if 'countersign status' asks for it, then 'countersign backup %s'"
-                .formatted(key.name(), copy.party(), key.name(), copy.party()));
+            "the share of key %s at %s is locked for other cards than this backup was approved for, as after a change of people: if its lock is for earlier cards, unlock it as 'countersign status' shows; then run 'countersign backup %s'"
+                .formatted(key.name(), copy.party(), copy.party()));
       }
     }
   }

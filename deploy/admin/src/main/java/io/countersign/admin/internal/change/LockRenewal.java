@@ -69,7 +69,7 @@ final class LockRenewal {
       session
           .listener()
           .progress(
-              "no unlock request could be filed (%s): run 'countersign key unlock KEY' for %s"
+              "no unlock request could be filed (%s): unlock %s as 'countersign status' shows"
                   .formatted(e.getMessage(), String.join(", ", keys)));
     }
     return filed;

@@ -7,6 +7,7 @@ import io.countersign.admin.internal.join.Welcome;
 import io.countersign.admin.internal.join.WelcomeFile;
 import io.countersign.admin.internal.party.PartyChanges;
 import io.countersign.admin.internal.session.AnnouncedMove;
+import io.countersign.coordinator.internal.assessment.UnlockAdvice;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.evidence.Custody;
@@ -118,8 +119,11 @@ public record NodeMove(String name, String to, boolean force) {
         .forEach(
             key ->
                 lines.add(
-                    "%1$s restarts, which locks its share of key %2$s until 'countersign key unlock %2$s'."
-                        .formatted(node.name(), key.name())));
+                    "%s restarts, which locks its share of key %s until you %s."
+                        .formatted(
+                            node.name(),
+                            key.name(),
+                            UnlockAdvice.byRecord(ring, key.name(), node.name()))));
     return lines;
   }
 }

@@ -5,7 +5,9 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
+import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.UnlockAdvice;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.Custody;
@@ -60,6 +62,7 @@ public final class Rehearsal {
   private final Ring ring;
   private final List<Ring.KeySet> keys;
   private final StatusView status;
+  private final LocksView locks;
   private final ModularPower power = Engines.best().publicPower();
   private final List<Finding> findings = new ArrayList<>();
 
@@ -85,6 +88,10 @@ public final class Rehearsal {
     this.ring = session.ring().snapshot();
     this.keys = keys;
     this.status = session.api().status();
+    this.locks =
+        keys.stream().anyMatch(key -> session.ring().policy().custody().isLocked(key.name()))
+            ? session.api().locks()
+            : new LocksView(List.of());
   }
 
   /**
@@ -232,7 +239,7 @@ public final class Rehearsal {
       text = "not proved: its approvers open it only for a request or a resharing";
     } else if (state.equals(Answer.LOCKED) && unlock.equals(Custody.Storage.ARMING)) {
       state = Answer.PENDING;
-      text = "locked: run countersign key unlock " + key.name() + ", then rehearse again";
+      text = "locked: " + unlockStep(key.name(), device) + ", then rehearse again";
     } else {
       state = Answer.FAILED;
       text =
@@ -243,6 +250,14 @@ public final class Rehearsal {
     }
     String share = key.name() + "/" + proof.record().family().label();
     return new Finding("device", device, share, state, text);
+  }
+
+  private String unlockStep(String key, String device) {
+    return locks.shares().stream()
+        .filter(lock -> lock.key().equals(key) && lock.device().equals(device) && lock.need() > 0)
+        .findFirst()
+        .map(lock -> UnlockAdvice.of(ring, lock))
+        .orElseGet(() -> UnlockAdvice.byRecord(ring, key, device));
   }
 
   private Task card(String agent, boolean person, Octets seed) {

@@ -8,6 +8,7 @@ import io.countersign.admin.internal.host.SiteApprovers;
 import io.countersign.admin.internal.session.LiveRing;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Ticker;
+import io.countersign.coordinator.internal.assessment.UnlockAdvice;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.deploy.local.RingFolder;
@@ -226,8 +227,9 @@ public final class MachineUpdate {
           .forEach(
               key ->
                   lines.add(
-                      "%s comes back with key %s LOCKED, and counts as down until 'countersign key unlock'"
-                          .formatted(node.name(), key)));
+                      "%s comes back with key %s LOCKED, and counts as down until you %s"
+                          .formatted(
+                              node.name(), key, UnlockAdvice.byRecord(ring, key, node.name()))));
     }
     return lines;
   }

@@ -441,7 +441,8 @@ class BackupTest {
             List.of(CopyEntries.lock("main", keepers))),
         ring.keysOf(DEVICE));
     assertThatThrownBy(() -> check.requireLocks(copy(2), ring.keysOf(DEVICE)))
-        .hasMessageContaining("is locked for other cards");
+        .hasMessageContaining("is locked for other cards")
+        .hasMessageContaining("unlock it as 'countersign status' shows");
     List<Custody.Lock> named = List.of(CopyEntries.lock("main", keepers));
     Custody.Copy locked = new Custody.Copy("id", DEVICE, "standby", 1, List.of(), List.of(), named);
     assertThatThrownBy(() -> new ShareCheck().requireLocks(locked, ring.keysOf(DEVICE)))

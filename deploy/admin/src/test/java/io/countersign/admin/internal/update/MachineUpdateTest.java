@@ -8,8 +8,12 @@ import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.session.FakeRing;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.deploy.local.internal.BuildTrial;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.Software;
+import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,6 +64,21 @@ class MachineUpdateTest {
     machine.assertMoved(device);
     assertThat(coordinator.stops).isEmpty();
     machine.assertOnFormerBuild(stopped);
+  }
+
+  @Test
+  void theWarningOfALockHasTheWholeCommand() throws Exception {
+    Ring ring = FakeMachine.naming(FakeMachine.MADE);
+    TestPeople people = new TestPeople(FakeMachine.MADE);
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    people.take(
+        ring, RingChange.of(ring).custody(all -> all.withUnlock("main", Custody.Storage.ARMING)));
+    machine = new FakeMachine(home.resolve("locked"), FakeMachine.MADE, ring);
+    machine.add("device-1");
+
+    machine.force();
+
+    assertThat(machine.lines).anyMatch(line -> line.endsWith("'countersign key unlock main'"));
   }
 
   @Test

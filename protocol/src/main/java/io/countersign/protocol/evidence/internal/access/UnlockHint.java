@@ -17,7 +17,7 @@ public final class UnlockHint {
   }
 
   /** Returns the step for a lock that opens with {@code need} of these cards in force. */
-  public static String of(Ring ring, String key, List<String> cards, int need) {
+  public static String of(Ring ring, String arguments, List<String> cards, int need) {
     return vacantRole(ring, cards, need)
             .map(
                 role ->
@@ -25,7 +25,7 @@ public final class UnlockHint {
                         + role
                         + " another holder, as 'countersign status' shows, then ")
             .orElse("")
-        + of(key);
+        + of(arguments);
   }
 
   /** Returns a role that must get another holder before enough people can open a lock. */

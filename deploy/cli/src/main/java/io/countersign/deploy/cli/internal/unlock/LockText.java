@@ -1,10 +1,10 @@
 package io.countersign.deploy.cli.internal.unlock;
 
 import io.countersign.coordinator.LocksView;
+import io.countersign.coordinator.internal.assessment.UnlockAdvice;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.evidence.internal.access.UnlockHint;
 import io.countersign.protocol.wire.LockState;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,7 @@ public final class LockText {
     if (!mode.equals(Custody.Storage.REQUEST)) {
       shares.stream()
           .filter(share -> share.state().equals(LockState.LOCKED))
-          .map(share -> UnlockHint.of(ring, key, share.agents(), share.need()))
+          .map(share -> UnlockAdvice.of(ring, share))
           .distinct()
           .forEach(hint -> line.append("; ").append(hint));
     }
