@@ -67,16 +67,28 @@ final class TokenFindings {
     if (!finding.has(FindingCause.DEVICE_DOWN)) {
       return finding;
     }
-    boolean hadToken = tokens.containsKey(finding.subject().replace("device ", ""));
-    return finding.withCure(
-        finding.cure().stream()
-            .map(step -> hadToken ? TokenTrouble.withToken(step) : step)
-            .map(
-                step ->
-                    step.command().equals(List.of("doctor"))
-                        ? step.onlyIf("it stays down, as when it waits for a token")
-                        : step)
-            .toList());
+    String device = finding.subject().replace("device ", "");
+    boolean hadToken = tokens.containsKey(device);
+    List<Step> cure = new ArrayList<>();
+    for (Step step : finding.cure()) {
+      if (step.command().equals(List.of("doctor"))) {
+        cure.add(step.onlyIf("it stays down, as when it waits for a token"));
+        if (hadToken) {
+          cure.add(
+              Cures.at(
+                      ring,
+                      device,
+                      Step.byHand("connect or unlock the token; the node notices by itself"))
+                  .onlyIf("it waits for its token"));
+        }
+      } else {
+        cure.add(hadToken ? TokenTrouble.withToken(step) : step);
+      }
+    }
+    String text =
+        finding.text()
+            + (hadToken ? "; a likely cause is that it cannot start without its token" : "");
+    return new Finding(finding.cause(), finding.subject(), finding.state(), text, cure);
   }
 
   private Finding trouble(String device, TokenProblem problem) {
