@@ -100,7 +100,12 @@ final class KeyQuorums {
    * counts, so that no node is blamed.
    */
   Margin margin() {
-    return margin(blocked ? List.of(best) : samples, shares.holders(key, Share.USABLE::equals));
+    return marginAt(shares.holders(key, Share.USABLE::equals));
+  }
+
+  /** Like {@link #margin()}, with only these devices. */
+  Margin marginAt(List<String> devices) {
+    return margin(blocked ? List.of(best) : samples, devices);
   }
 
   /** Returns the margin of the best placed of some requests, at some devices. */

@@ -28,6 +28,15 @@ public record Margin(String key, int epoch, int spare, List<String> needed, Stri
     return new Shares(ring, status, locks).margins();
   }
 
+  /** Returns the keys that can sign without the devices that are paused at their sites. */
+  public static List<String> signingUnpaused(StatusView status, Ring ring) {
+    Shares shares = new Shares(ring, status, new LocksView(List.of()));
+    return shares.keys().stream()
+        .filter(key -> shares.unpausedMargin(key).spare() >= 0)
+        .map(Ring.KeySet::name)
+        .toList();
+  }
+
   Margin because(String why) {
     return new Margin(key, epoch, spare, needed, why);
   }

@@ -3,7 +3,6 @@ package io.countersign.coordinator.internal.assessment;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.internal.node.DeviceCondition;
 import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.pause.Repair;
 import java.util.ArrayList;
@@ -51,10 +50,7 @@ final class RequesterFindings {
     List<String> usable = shares.holders(key, Share.USABLE::equals);
     // A key that still signs revocations, and nothing else, counts as stopped.
     Repair repair = Shares.isAdmin(key) ? Repair.ADMINISTRATION : Repair.NONE;
-    List<String> running =
-        usable.stream()
-            .filter(one -> repair != Repair.NONE || !shares.reports(one, DeviceCondition.PAUSED))
-            .toList();
+    List<String> running = shares.unpaused(key);
     if (!quorums.isBlocked() && pauses.isEmpty() && running.equals(usable)) {
       return shares.margin(key);
     }

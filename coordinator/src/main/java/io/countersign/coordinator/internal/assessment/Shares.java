@@ -203,6 +203,23 @@ final class Shares {
     return margins.computeIfAbsent(key.name(), name -> quorums(key).margin());
   }
 
+  /**
+   * Returns the devices with a usable share that no site's pause stops. The admin key is exempt.
+   */
+  List<String> unpaused(Ring.KeySet key) {
+    return holders(key, Share.USABLE::equals).stream()
+        .filter(one -> isAdmin(key) || !reports(one, DeviceCondition.PAUSED))
+        .toList();
+  }
+
+  /** Like {@link #margin}, without the devices that are paused at their sites. */
+  Margin unpausedMargin(Ring.KeySet key) {
+    List<String> devices = unpaused(key);
+    return devices.equals(holders(key, Share.USABLE::equals))
+        ? margin(key)
+        : quorums(key).marginAt(devices);
+  }
+
   /** A device that is away, or whose directory may still exist elsewhere, counts as kept. */
   Optional<Loss> loss(Ring.KeySet key) {
     return losses.computeIfAbsent(key.name(), name -> findLoss(key));
@@ -258,12 +275,12 @@ final class Shares {
   }
 
   boolean stopsAny(Collection<Ring.KeySet> keys) {
-    return !named(keys, spare -> spare < 0).isEmpty();
+    return keys.stream().anyMatch(key -> margin(key).spare() < 0);
   }
 
   private List<String> named(Collection<Ring.KeySet> keys, IntPredicate spare) {
     return keys.stream()
-        .filter(key -> spare.test(margin(key).spare()))
+        .filter(key -> spare.test(unpausedMargin(key).spare()))
         .map(Ring.KeySet::name)
         .distinct()
         .toList();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.internal.session.RequesterFiles;
+import io.countersign.admin.internal.update.RingView;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.deploy.cli.CountersignCommand;
 import io.countersign.deploy.cli.internal.unlock.LockText;
@@ -34,6 +35,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -367,6 +369,40 @@ class AssessmentTest {
   }
 
   @Test
+  void aSilentDeviceThatHadATokenMayWaitForIt() {
+    tokens(DeviceToken.UNKNOWN, "10");
+    reports.state("down", "device-1", "device-2");
+    List<Finding> down = with("device-down");
+    assertThat(down.get(0).sentence())
+        .contains("cannot start without its token", "connect or unlock the token");
+    assertThat(down.get(1).sentence()).doesNotContain("its token");
+  }
+
+  @Test
+  void aDeviceThatIsPausedAtItsSiteIsNoSpare() {
+    reports.condition(DeviceCondition.PAUSED, "device-1").state("up", "device-1");
+    assertThat(margin()).isZero();
+    reports.state("down", "device-2");
+    assertThat(margin()).isEqualTo(-1);
+    assertThat(with("device-down").get(0).sentence()).contains("; key main cannot sign");
+  }
+
+  @Test
+  void anUpdateWaitsForAPausedDeviceOnlyIfItWouldStopAKey() {
+    reports.condition(DeviceCondition.PAUSED, "device-1").state("up", "device-1");
+    assertThat(whyNeeded("device-1")).isEmpty();
+    assertThat(whyNeeded("device-2")).contains("key main could not sign", "paused");
+    reports.condition(DeviceCondition.PAUSED, "device-3").state("up", "device-3");
+    assertThat(whyNeeded("device-2")).isEmpty();
+  }
+
+  private String whyNeeded(String node) {
+    return new RingView(ring, reports.facts().reports().orElseThrow().status(), Set.of())
+        .whyNeeded(ring.party(node).orElseThrow())
+        .orElse("");
+  }
+
+  @Test
   void aLostTokenIsRestoredUnderANewOne() {
     backUp("device-1", "ada", "bo", "cy");
     tokens("replaced", "10");
@@ -526,6 +562,16 @@ class AssessmentTest {
     assertThat(assessment().isGood()).isFalse();
     assertThat(commands(assessment().findings().get(0)))
         .containsExactly("key unlock main --card CARD --connection CONNECTION");
+  }
+
+  @Test
+  void hintsNameTheCardThatAnUnlockNeeds() {
+    people.upgrade(ring);
+    people.take(ring, TestPeople.link(ring, "ada").revoke(TestRing.VISITOR));
+    lock(Custody.Storage.ARMING);
+    reports.lock("device-1", LockState.LOCKED, "for earlier cards", "ada", "bo");
+    assertThat(LockText.lines(reports.facts().reports().orElseThrow().locks(), ring).get(0))
+        .contains("key unlock main --card CARD --connection FILE'");
   }
 
   @Test

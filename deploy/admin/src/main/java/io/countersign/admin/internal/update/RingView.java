@@ -36,7 +36,20 @@ public record RingView(Ring ring, StatusView status, Set<String> coordinators) {
         .map(margin -> ring.key(margin.key()).orElseThrow())
         .filter(key -> devices(node).anyMatch(device -> maySign(device, key)))
         .map(key -> "key %s could not sign without it: %s".formatted(key.name(), text(key)))
-        .findFirst();
+        .findFirst()
+        .or(() -> whyNeededDuringPause(node));
+  }
+
+  /** Leaves out keys that pauses have already stopped, so that a paused ring can be updated. */
+  private Optional<String> whyNeededDuringPause(Ring.Party node) {
+    List<String> left = Margin.signingUnpaused(without(node), ring);
+    return Margin.signingUnpaused(status, ring).stream()
+        .filter(key -> !left.contains(key))
+        .findFirst()
+        .map(
+            key ->
+                "key %s could not sign without it: another device is paused at its site"
+                    .formatted(key));
   }
 
   /** Returns the keys that cannot bear the loss of a node even while all others are up. */
