@@ -349,7 +349,14 @@ final class Attempts {
     unresponsive.forEach(step::strike);
     int failures = step.progress().failures() + 1;
     Duration pause = pauseAfter(failures, step.limits());
-    step.progress(step.progress().failed(step.now().plus(pause)));
+    step.progress(step.progress().failed(reason, step.now().plus(pause)));
+  }
+
+  /** Returns the last failure in words, once retrying at once has not helped. */
+  static Optional<String> whyFailing(TransientState progress) {
+    return progress.failures() > FAILURES_WITHOUT_PAUSE
+        ? Optional.of("the last attempt failed: " + progress.lastFailure())
+        : Optional.empty();
   }
 
   /** Returns a growing but bounded pause. Retries end only when the request expires (I6). */

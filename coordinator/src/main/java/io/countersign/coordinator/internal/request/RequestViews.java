@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Builds the client's view of a request from its state. Pure. */
@@ -33,6 +34,8 @@ public final class RequestViews {
     Planner planner = quorumView.planner();
     String state = state(stored, progress, quorumView, resolved);
     boolean waits = state.equals(RequestView.COLLECTING) || state.equals(RequestView.WAITING);
+    Optional<String> failing = stored.isOpen() ? Attempts.whyFailing(progress) : Optional.empty();
+    String missing = waits ? counted(missing(quorumView, failing), stored, quorumView) : failing.orElse("");
     return new RequestView(
         resolved.id().hex(),
         request.name(),
@@ -45,7 +48,7 @@ public final class RequestViews {
         state,
         people(stored, progress, quorumView),
         planner.devices(),
-        waits ? counted(missing(quorumView), stored, quorumView) : "",
+        missing,
         stored.isOpen()
             ? planner.canSucceed()
             : state.equals(RequestView.SIGNED) || state.equals(RequestView.COMPLETED),
@@ -107,7 +110,7 @@ public final class RequestViews {
     return machines ? "approvers" + text.substring("people".length()) : text;
   }
 
-  private static String missing(QuorumView quorumView) {
+  private static String missing(QuorumView quorumView, Optional<String> failing) {
     String missing = quorumView.planner().missing();
     List<String> people = quorumView.awaited().waitsFor();
     List<String> parts = new ArrayList<>(List.of(missing));
@@ -128,6 +131,7 @@ public final class RequestViews {
     parts.addAll(quorumView.unlocking().unlockHints());
     quorumView.whyHeld().ifPresent(parts::add);
     quorumView.whyPaused().ifPresent(parts::add);
+    failing.ifPresent(parts::add);
     parts.remove("");
     return String.join("; ", parts);
   }

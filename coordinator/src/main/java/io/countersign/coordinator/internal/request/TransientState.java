@@ -21,6 +21,7 @@ import java.util.function.Consumer;
  * @param strikes failures by device
  * @param phase phase of the running attempt
  * @param failures failed attempts since the actor started
+ * @param lastFailure why the last of them failed
  * @param planNotBefore end of the pause after a failure
  * @param used devices that reported an attempt number as already used
  * @param skip how many numbers the next attempt skips
@@ -35,6 +36,7 @@ public record TransientState(
     Map<String, Strike> strikes,
     Phase phase,
     int failures,
+    String lastFailure,
     Instant planNotBefore,
     Set<String> used,
     int skip,
@@ -51,6 +53,7 @@ public record TransientState(
           Map.of(),
           new Phase.Idle(),
           0,
+          "",
           Instant.EPOCH,
           Set.of(),
           0,
@@ -134,11 +137,12 @@ public record TransientState(
         });
   }
 
-  TransientState failed(Instant nextPlan) {
+  TransientState failed(String reason, Instant nextPlan) {
     return with(
         draft -> {
           draft.phase = new Phase.Idle();
           draft.failures = failures + 1;
+          draft.lastFailure = reason;
           draft.planNotBefore = nextPlan;
         });
   }
@@ -179,6 +183,7 @@ public record TransientState(
     private Map<String, Strike> strikes;
     private Phase phase;
     private int failures;
+    private String lastFailure;
     private Instant planNotBefore;
     private Set<String> used;
     private int skip;
@@ -194,6 +199,7 @@ public record TransientState(
       strikes = from.strikes;
       phase = from.phase;
       failures = from.failures;
+      lastFailure = from.lastFailure;
       planNotBefore = from.planNotBefore;
       used = from.used;
       skip = from.skip;
@@ -211,6 +217,7 @@ public record TransientState(
           strikes,
           phase,
           failures,
+          lastFailure,
           planNotBefore,
           used,
           skip,

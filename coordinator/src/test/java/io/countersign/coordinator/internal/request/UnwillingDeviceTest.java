@@ -96,6 +96,20 @@ class UnwillingDeviceTest {
     assertThat(bench.attempts()).isEqualTo(71);
   }
 
+  @Test
+  void tellsTheRequesterWhyDevicesKeepRefusing() {
+    Refusal paused = Refusal.of(Refusal.Code.NOT_READY, "request:paused", "root paused it");
+
+    bench.play(
+        Duration.ofMinutes(2),
+        bench.honestBut((device, question) -> refused(device, question, paused)));
+    assertThat(bench.view().missing()).endsWith("refused: request:paused: root paused it");
+
+    bench.play(Duration.ofMinutes(10), bench.honestBut((device, question) -> Optional.empty()));
+    assertThat(bench.view().state()).isEqualTo("signed");
+    assertThat(bench.view().missing()).isEmpty();
+  }
+
   private static Refusal used() {
     return Refusal.of(Refusal.Code.ATTEMPT_USED, "header:session-reuse", "used");
   }
