@@ -125,9 +125,17 @@ final class TokenWatch {
   private synchronized void note(Optional<TokenException> next) {
     if (!next.map(Causes::of).equals(problem.map(Causes::of))) {
       next.ifPresentOrElse(
-          one -> LOG.error("{} waits for its token: {}", device, one.getMessage()),
+this::log,
           () -> LOG.info("the token of {} works again", device));
     }
     problem = next;
+  }
+
+  private void log(TokenException found) {
+    if (found.problem() == TokenProblem.SLOW) {
+      LOG.warn("the token of {} is slow: {}", device, found.getMessage());
+    } else {
+      LOG.error("{} waits for its token: {}", device, found.getMessage());
+    }
   }
 }
