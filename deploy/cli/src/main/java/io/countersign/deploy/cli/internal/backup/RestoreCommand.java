@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Restore devices and other members from their backups.",
       "Give the cards of the custodians who are present. Without cards, it writes a request that they answer with 'backup release'; then repeat it with their answers. A restored device signs no documents until the ring's record lists the restore. In a running local ring this command has that record signed; elsewhere, start the node and run 'backup restore confirm'.",
-      "Shares are then refreshed, which outdates the other devices' backups: take new ones. While enough devices work, 'device replace' needs no backup.",
+      "Shares are then refreshed, which outdates the other devices' backups: take new ones, unless they renew themselves. While enough devices work, 'device replace' needs no backup.",
       "Example: countersign backup restore amber-*.backup --card ada.card --card ben.card",
       "Exit codes: 0 done; 1 local error; 2 coordinator unreachable; 3 stale, foreign or refused; 4 waiting for pieces, a start or approval; 5 cannot succeed at present; 6 damaged."
     },

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
     description = {
       "List the ring's configuration records and what each changed.",
       "Every record is verified on this machine. Run this as a requester, or with a card and a"
-          + " connection file. For the details of a record, use admin diff.",
+          + " connection file. For the details of a record, use ring diff.",
       "Example: countersign ring history",
       "Exit codes: 0 shown; 1 local error; 2 coordinator unreachable; 3 your card is not"
           + " accepted; 6 a record is not valid."
