@@ -13,7 +13,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Finds the keys from which no requester can get a signature, although their nodes may work. */
+/**
+ * Reports for {@code status} the keys that cannot sign although their nodes may work: no requester
+ * has the right to them, or too few approvers count for any requester. Also computes each key's
+ * margin, the number of devices that it can still lose.
+ */
 final class RequesterFindings {
   private static final String NO_REQUESTER = "no requester has the right to it";
 

@@ -12,9 +12,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Finds the devices' tokens that fail, and the keys that depend on tokens too much. */
+/**
+ * Reports for {@code status} the problems of the PKCS#11 tokens that protect the signing devices'
+ * secrets: a token that fails, a key that would be lost with the tokens for lack of a backup, and
+ * one token that opens enough shares to sign.
+ */
 final class TokenFindings {
-  /** A device whose token fails cannot open its files, which looks like these. */
+  /** The findings that a failed token also causes, since the device cannot open its files. */
   private static final Set<FindingCause> SYMPTOMS =
       Set.of(
           FindingCause.DEVICE_DISARMED,
@@ -62,7 +66,10 @@ final class TokenFindings {
         .forEach(findings::add);
   }
 
-  /** A device that starts without its token has no key with which to say so. */
+  /**
+   * Adds advice on tokens to the finding for a device that is down. A device that starts without
+   * its token cannot report that, because the token protects its identity key.
+   */
   private Finding withHint(Finding finding) {
     if (!finding.has(FindingCause.DEVICE_DOWN)) {
       return finding;

@@ -8,7 +8,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 
-/** The actor that tells a listener of a {@link DueRefresh}, while its coordinator serves. */
+/**
+ * An actor of the serving coordinator that checks every minute for keys whose shares are due to be
+ * replaced ({@link DueRefresh}), and tells a listener, which reminds people.
+ */
 public final class RefreshReminder {
   /** The actor's only message, which its timer sends. */
   public record Tick() {}

@@ -18,9 +18,10 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Joins the notices about the batches of a release. A batch's name can delay its notice, but never
- * suppress it: a group that stays incomplete is sent as it is, and names each of its requests. Not
- * thread-safe.
+ * Groups the notifications about a release (files approved together, in one batch request for each
+ * key), so that approvers get one message. A batch that claims to be part of a release can delay
+ * its notice, but never suppress it: a group that stays incomplete is sent as it is, and names each
+ * of its requests. Not thread-safe.
  */
 final class ReleaseNotices {
   /**
