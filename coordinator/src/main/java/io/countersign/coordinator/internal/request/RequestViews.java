@@ -35,7 +35,8 @@ public final class RequestViews {
     String state = state(stored, progress, quorumView, resolved);
     boolean waits = state.equals(RequestView.COLLECTING) || state.equals(RequestView.WAITING);
     Optional<String> failing = stored.isOpen() ? Attempts.whyFailing(progress) : Optional.empty();
-    String missing = waits ? counted(missing(quorumView, failing), stored, quorumView) : failing.orElse("");
+    String missing =
+        waits ? counted(missing(quorumView, failing), stored, quorumView) : failing.orElse("");
     return new RequestView(
         resolved.id().hex(),
         request.name(),

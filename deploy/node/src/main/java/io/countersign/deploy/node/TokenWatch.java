@@ -124,9 +124,7 @@ final class TokenWatch {
 
   private synchronized void note(Optional<TokenException> next) {
     if (!next.map(Causes::of).equals(problem.map(Causes::of))) {
-      next.ifPresentOrElse(
-this::log,
-          () -> LOG.info("the token of {} works again", device));
+      next.ifPresentOrElse(this::log, () -> LOG.info("the token of {} works again", device));
     }
     problem = next;
   }

@@ -178,6 +178,7 @@ public final class RestoreRecord {
   /** Returns the step that finishes these restores. */
   public static String next(List<Ticket> tickets) {
     return tickets.stream()
+        .sorted(Comparator.comparing(Ticket::party))
         .map(Ticket::text)
         .collect(
             Collectors.joining(
