@@ -24,7 +24,10 @@ final class KeyQuorums {
   private final Predicate<String> usable;
   private final List<SampleRequest> samples;
 
-  /** The requests that open the key's locks; none if each request's own approvers do. */
+  /**
+   * Sample unlock requests, for a key whose shares stay encrypted until approvers unlock them.
+   * Empty if the key is not locked, or is unlocked by the approvals of each signing request.
+   */
   private final List<SampleRequest> unlocks;
 
   private final boolean blocked;
@@ -96,8 +99,8 @@ final class KeyQuorums {
   }
 
   /**
-   * Returns the margin that nodes and cards give. If the record blocks the key, every approver
-   * counts, so that no node is blamed.
+   * Returns the margin that nodes and cards give. If the key {@link #isBlocked}, the cause is the
+   * ring's configuration, so every approver counts and no node is reported as the cause.
    */
   Margin margin() {
     return marginAt(shares.holders(key, Share.USABLE::equals));

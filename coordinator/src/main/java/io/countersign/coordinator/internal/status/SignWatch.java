@@ -8,8 +8,8 @@ import io.countersign.coordinator.internal.health.HealthBoard;
 import java.util.function.Supplier;
 
 /**
- * An Akka extension through which the HTTP API reads the party states that the coordinator's probes
- * have found. Thread-safe.
+ * An Akka extension through which the HTTP API reads the parties' signs of life, which the
+ * coordinator's probes have found. Thread-safe.
  */
 public final class SignWatch implements Extension {
   private static final ExtensionId<SignWatch> ID =

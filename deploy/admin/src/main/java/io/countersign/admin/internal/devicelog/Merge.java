@@ -25,6 +25,10 @@ import org.jspecify.annotations.Nullable;
  * LoggedRequest}s that say whether the two agree. A device logs a vote, which describes the request
  * and its approvers, and later each use of its share. Entries are sorted on disk, because logs may
  * exceed memory.
+ *
+ * <p>A line's sort key is its request's tag and a letter, so {@link #join} meets a request's lines
+ * in this order: h, the history's entry; o, a vote outside the scope; u, a use; v, a vote within
+ * the scope.
  */
 final class Merge implements Closeable {
   private record Voted(String device, LogExcerpt.Vote vote) {}
@@ -107,9 +111,9 @@ final class Merge implements Closeable {
       Listed next = lines.take(Listed.class);
       listed = listed == null || listed.ended() == 0 ? next : listed;
     }
-    Set<String> excluded = new HashSet<>();
+    Set<String> outOfScope = new HashSet<>();
     while (lines.key().equals(tag + "o")) {
-      excluded.add(lines.take(String.class));
+      outOfScope.add(lines.take(String.class));
     }
     Map<String, Long> used = new TreeMap<>();
     while (lines.key().equals(tag + "u")) {
@@ -123,7 +127,7 @@ final class Merge implements Closeable {
     }
     used.forEach(
         (device, at) -> {
-          if (scope.includes(at) && !voted.containsKey(device) && !excluded.contains(device)) {
+          if (scope.includes(at) && !voted.containsKey(device) && !outOfScope.contains(device)) {
             reading.lacksVote(device, at);
           }
         });

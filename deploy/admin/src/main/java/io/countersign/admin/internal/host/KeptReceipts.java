@@ -26,7 +26,7 @@ public record KeptReceipts(RingFolder folder, Ring ring) {
     }
   }
 
-  /** Returns true if a party has a current copy. The record lists one before its file exists. */
+  /** Returns true if a party has a backup that can be restored, and a receipt for its file. */
   public boolean confirmsCopyOf(String party) {
     CopyReceipts receipts = read();
     return CopyState.all(ring).stream()

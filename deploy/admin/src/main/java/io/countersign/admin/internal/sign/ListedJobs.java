@@ -84,7 +84,7 @@ final class ListedJobs {
     List<Path> inputs = new ArrayList<>(others);
     inputs.addAll(List.of(item.input(), files.list().file()));
     item.rule().certificate().ifPresent(inputs::add);
-    // Evidence is written only after its result, whose own rule thus protects both.
+    // Evidence may be overwritten: it is written after the signature, whose file needs --force.
     return new SignatureOutput(
         output(item.result(), force, inputs),
         Optional.of(output(item.evidence(), /* force= */ true, inputs)));
@@ -137,7 +137,7 @@ final class ListedJobs {
         name,
         new FormatSigning(signer.format(), signer.key(), item.input(), Instant.now()),
         target,
-        authorities.add(rule.option(FormatOptions.TIMESTAMP_URL)));
+        /* first= */ authorities.add(rule.option(FormatOptions.TIMESTAMP_URL)));
   }
 
   private Signer signer(SigningList.Rule rule, FileFormat format)

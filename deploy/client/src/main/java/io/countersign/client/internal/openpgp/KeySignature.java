@@ -34,8 +34,8 @@ public final class KeySignature {
   public static final String NAME = KeySignatures.NAME;
 
   /**
-   * The format of the subject that carries the hashed packets, because an Ed25519 key signs only
-   * their hash.
+   * The format of the subject that carries the hashed packets, for an Ed25519 key. OpenPGP gives
+   * such a key the packets' hash as its message, from which approvers could read nothing.
    */
   public static final String FORMAT = KeySignatures.FORMAT;
 
@@ -95,7 +95,8 @@ public final class KeySignature {
    * Returns the bytes for the ring to sign. For an Ed25519 key, the subject carries the hashed
    * packets.
    *
-   * @param what a few words for lists. Approvers' sheets go by the bytes
+   * @param what a few words for the request's name. Approvers are shown what the signed bytes say,
+   *     not these words
    */
   public ToBeSigned toBeSigned(String what) {
     ToBeSigned message = message(NAME + what, trailer.algorithm(), hashed);
