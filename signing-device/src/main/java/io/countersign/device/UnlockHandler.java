@@ -127,7 +127,11 @@ final class UnlockHandler {
     if (!state.problem().isEmpty()) {
       LOG.warn("request {}: {}", request.id(), state.problem());
     }
-    if (!unlocks || state.open() || state.counted().size() < state.need()) {
+    // A coordinator sends answers ahead of their approvals while the share should stay locked.
+    if (!unlocks
+        || unlock.approvals().isEmpty()
+        || state.open()
+        || state.counted().size() < state.need()) {
       reply.accept(state);
       return;
     }

@@ -16,6 +16,7 @@ import io.countersign.protocol.wire.DeviceProtocol.Unlocking;
 import io.countersign.protocol.wire.LockState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,15 @@ class AdvanceUnlockTest {
 
     ring.take(ring.next(device.people.signed(same ? named : other)));
 
+    var answersOnly =
+        new DeviceProtocol.Unlock(
+            unlock.request(),
+            unlock.signedRequest(),
+            unlock.content(),
+            List.of(),
+            unlock.answers());
+    assertThat(device.ask(answersOnly, Unlocking.class).problem()).isEmpty();
+    assertThat(device.state().state()).isEqualTo(LockState.LOCKED);
     assertThat(device.ask(unlock, Unlocking.class).open()).isEqualTo(same);
     ReshareOrder order = ReshareOrder.pending(ring, MAIN, Bench.NOW).orElseThrow();
     assertThat(device.locks.required(MAIN).isOpenFor(order)).isEqualTo(same);
