@@ -127,7 +127,7 @@ with_network_token() {
 
 rehearses() { "$countersign" ring rehearse || ! sleep 3; }
 in_the_ring() {
-  must "$countersign" up --one-process
+  must "$countersign" up --wait 600
   "$countersign" key public main >main.pem
   signs present
   withdraw_token
