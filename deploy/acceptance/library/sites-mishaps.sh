@@ -73,8 +73,10 @@ cell() {
   # A person's card must count again. Ada's does not count for her own requests.
   [[ $2 != *card || $1 == ada ]] || approvers[0]=$1
   use_every_key "$1-$3-$SECONDS"
-  [ "$3" != token ] || drop_token "$1" "$host"
+  [ "$3" != token ] || drop_token "$(device_at "$host")" "$host"
 }
+# device_at HOST: prints the name of its device, which changes with each rebuild.
+device_at() { jq -r --arg host "$1" 'map(select(.role == "device" and (.host | split(".")[0]) == $host))[-1].name' "$work/parties.json"; }
 # drop_token NAME HOST: the cure must have used the spare token. Later cells start without one, as the ring has no backups.
 drop_token() {
   on "$2" "grep -q spare $(files_of "$1" device)/token.json" || fail "the cure has left $1 without a token"
@@ -106,8 +108,10 @@ while_stopped() {
 
 # row NAME ROLE MISHAP...: adds a line for each to $work/table.
 row() {
-  local mishap result began site
+  local mishap result began site host
+  host=$(host_of "$1")
   for mishap in "${@:3}"; do
+    [ "$2" != device ] || set -- "$(device_at "$host")" "$2"
     stage "$2 $1, $mishap"
     : >"$work/steps" && : >"$work/named"
     began=$SECONDS result=passed
