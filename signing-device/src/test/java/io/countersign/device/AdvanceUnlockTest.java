@@ -17,12 +17,27 @@ import io.countersign.protocol.wire.LockState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A device gets a fully approved unlock request before the record that it names. */
 class AdvanceUnlockTest {
+  @Test
+  void aShareThatIsOpenForItsOrderCanStillBeArmed(@TempDir Path folder) throws IOException {
+    LockedDevice device = new LockedDevice(folder, MAIN, "arming");
+    device.people.upgrade(device.ring, 6);
+    device.take(RingChange.of(device.ring).refresh(MAIN));
+    String order = ReshareOrder.pending(device.ring, MAIN, Bench.NOW).orElseThrow().id().hex();
+    device.ask(device.unlockRequest(MAIN, order, "ada", "bo"), Unlocking.class);
+    assertThat(device.state().state()).isEqualTo(LockState.HELD);
+
+    device.ask(device.unlockRequest(MAIN, "", "ada", "bo"), Unlocking.class);
+
+    assertThat(device.state().state()).isEqualTo(LockState.ARMED);
+  }
+
   @ParameterizedTest
   @CsvSource({"request, true", "arming, true", "request, false", "arming, false"})
   void opensOnlyForTheOrderOfExactlyThatRecord(String mode, boolean same, @TempDir Path folder)

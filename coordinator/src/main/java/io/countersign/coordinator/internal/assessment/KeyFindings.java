@@ -35,13 +35,20 @@ final class KeyFindings {
     for (Ring.KeySet key : shares.keys()) {
       Optional<CustodyView.Order> order =
           orders.stream().filter(one -> one.key().equals(key.name())).findFirst();
-      shares
-          .loss(key)
-          .map(loss -> lost(key, loss))
-          .or(() -> lockOfOnePerson(key))
-          .or(() -> order.flatMap(one -> resharing(one, broken)))
-          .or(() -> locked(key))
-          .or(() -> lockProblem(key))
+      Optional<Finding> first =
+          shares
+              .loss(key)
+              .map(loss -> lost(key, loss))
+              .or(() -> lockOfOnePerson(key))
+              .or(() -> order.flatMap(one -> resharing(one, broken)))
+              .or(() -> locked(key))
+              .or(() -> lockProblem(key));
+      first.ifPresent(found::add);
+      // A resharing that goes well must not hide that the key cannot sign.
+      first
+          .filter(one -> one.has(FindingCause.RESHARING))
+          .flatMap(one -> locked(key))
+          .filter(one -> one.state() == State.NEEDS_STEP)
           .ifPresent(found::add);
     }
     noSpare().ifPresent(found::add);
@@ -153,7 +160,9 @@ final class KeyFindings {
 
   /** With {@code unlock = request}, being locked is the key's normal state. */
   private Optional<Finding> locked(Ring.KeySet key) {
-    List<String> locked = usableWhere(key, lock -> lock.state().equals(LockState.LOCKED));
+    List<String> locked =
+        usableWhere(
+            key, lock -> OpenShares.forSigning(ring, lock).state().equals(LockState.LOCKED));
     if (locked.isEmpty()
         || ring.policy().custody().unlock(key.name()).equals(Custody.Storage.REQUEST)) {
       return Optional.empty();

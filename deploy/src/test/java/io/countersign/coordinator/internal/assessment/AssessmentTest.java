@@ -300,6 +300,19 @@ class AssessmentTest {
   }
 
   @Test
+  void aKeyThatIsOpenOnlyForItsResharingNeedsAnUnlock() {
+    lock(Custody.Storage.ARMING);
+    people.take(ring, RingChange.of(ring).refresh(MAIN));
+    reports.underWay();
+    reports.lock("device-1", LockState.HELD, "", "ada", "bo", "cy");
+    reports.lock("device-2", LockState.HELD, "", "ada", "bo", "cy");
+
+    assertThat(assessment().findings())
+        .extracting(one -> one.cause() + " " + one.state().name())
+        .containsExactlyInAnyOrder("resharing ADVICE", "key-locked NEEDS_STEP");
+  }
+
+  @Test
   void anOldCopyOfADeviceIsReplacedAfterThePendingOrderIsCancelled() {
     people.take(ring, RingChange.of(ring).refresh(MAIN));
     reports.condition(DeviceCondition.SHARE_MISSING, "device-2").blocked("device-2", "refused");

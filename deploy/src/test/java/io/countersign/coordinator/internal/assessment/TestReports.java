@@ -80,6 +80,14 @@ final class TestReports {
   }
 
   TestReports blocked(String device, String reason, String text) {
+    return order(List.of(new CustodyView.Wait(device, reason, "")), text);
+  }
+
+  TestReports underWay() {
+    return order(List.of(), "preparing");
+  }
+
+  private TestReports order(List<CustodyView.Wait> waits, String text) {
     orders.add(
         new CustodyView.Order(
             "id",
@@ -91,8 +99,8 @@ final class TestReports {
             0,
             List.of(),
             2,
-            List.of(new CustodyView.Wait(device, reason, "")),
-            true,
+            waits,
+            !waits.isEmpty(),
             List.of(),
             text));
     return this;

@@ -8,6 +8,7 @@ import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.assessment.OpenShares;
 import io.countersign.protocol.wire.LockState;
 import java.io.IOException;
 import java.time.Duration;
@@ -42,7 +43,7 @@ public final class Unlocking {
   /** Files a request, or finds the open one, and waits for the approvers. */
   public Result run(String note, Duration wait) throws IOException, InterruptedException {
     LocksView locks = awaitNone(LockState.LOCKING, LOCKING);
-    Optional<RequestView> request = UnlockRequests.file(session, key, note);
+    Optional<RequestView> request = UnlockRequests.file(session, key, note, forSigning(locks));
     if (request.isPresent()) {
       return follow(request.get(), wait);
     }
@@ -80,7 +81,16 @@ public final class Unlocking {
         .poll(
             POLL,
             session.api()::locks,
-            locks -> sharesOf(locks, key).stream().noneMatch(share -> share.state().equals(state)));
+            locks ->
+                sharesOf(forSigning(locks), key).stream()
+                    .noneMatch(share -> share.state().equals(state)));
+  }
+
+  private LocksView forSigning(LocksView locks) {
+    return new LocksView(
+        locks.shares().stream()
+            .map(share -> OpenShares.forSigning(session.ring(), share))
+            .toList());
   }
 
   private static List<LocksView.Share> sharesOf(LocksView locks, String key) {

@@ -1,7 +1,8 @@
-package io.countersign.coordinator.internal.status;
+package io.countersign.coordinator.internal.assessment;
 
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
@@ -15,6 +16,23 @@ public final class OpenShares {
   /** Returns true if too few of a lock's cards are in force to open it. */
   public static boolean isLost(LocksView.Share share) {
     return share.state().equals(LockState.LOCKED) && share.agents().size() < share.need();
+  }
+
+  /**
+   * Returns a share as a signing request finds it. With {@code unlock = arming}, a share that is
+   * held open only for a resharing is still locked.
+   */
+  public static LocksView.Share forSigning(Ring ring, LocksView.Share share) {
+    return share.state().equals(LockState.HELD)
+            && ring.policy().custody().unlock(share.key()).equals(Custody.Storage.ARMING)
+        ? new LocksView.Share(
+            share.key(),
+            share.device(),
+            LockState.LOCKED,
+            share.need(),
+            share.agents(),
+            share.problem())
+        : share;
   }
 
   /** Returns true if a key is locked, and too few of its shares are open to sign. */
