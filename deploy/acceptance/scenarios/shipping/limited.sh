@@ -16,7 +16,7 @@ says 3 "'app.tar' is asked for as sshsig, and the key signs only as openpgp" cs 
 says 3 'takes no grant' cs request grant --key strict --count 1 --valid-for 1h --wait 0
 
 approved key public strict --as openpgp --user-id 'Strict <strict@example.org>' -o first.asc
-approved key openpgp expire first.asc 2090-01-01 -o strict.asc
+approved key openpgp expire first.asc 2090-01-01 -o "$work/strict.asc"
 approved ca csr --key strict --subject 'O=Example,CN=Strict' -o strict.csr
 must openssl req -verify -noout -in strict.csr
 finished key settings strict --no-owner-consent --unlock request --yes
@@ -31,7 +31,7 @@ id=$(asked)
 says 3 'counts only approvers who compared' at pia approve "$id" --yes
 for name in pia ravi; do must at $name approve "$id" --document "$PWD/dist" --yes; done
 must cs "${sign[@]}" --wait "$limit"
-must sq verify --signer-cert strict.asc --detached signed/app.tar.asc dist/app.tar
+must sq verify --signer-cert "$work/strict.asc" --detached signed/app.tar.asc dist/app.tar
 verify=(cs verify dist/app.tar signed/app.tar.asc --evidence signed/app.tar.asc.evidence)
 says 0 'compared with their own copy: pia, ravi' "${verify[@]}" --require compared=2 --require format=openpgp
 says 14 '2 people compared' "${verify[@]}" --require compared=3
