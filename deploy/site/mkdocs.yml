@@ -116,6 +116,7 @@ nav:
           - reference/configuration.md
           - reference/environment.md
           - reference/ci-jobs.md
+          - reference/signing-list.md
           - reference/api.md
           - reference/codes.md
           - reference/timeouts.md
