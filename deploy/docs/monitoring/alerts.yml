@@ -17,7 +17,7 @@ groups:
         annotations:
           summary: '{{ $labels.person }} paused {{ $labels.subject }} at {{ $value | humanizeTimestamp }}: {{ $labels.reason }}'
           description: 'Once the danger is over, a quorum runs "countersign resume".'
-          manual: operate/pausing.md
+          manual: operate/pausing.md#resume
 
       - alert: CountersignNeedsStep
         expr: max by (cluster, cause, subject) (countersign_finding{state="needs-step", cause!="paused"})
