@@ -35,12 +35,12 @@ flooded_pause() {
   for _ in $(seq "${FLOOD:-2}"); do
     run=$(next flood)
     mkdir "$run"
-    for n in $(seq 300); do echo "$run $n" >"$run/$n"; done
-    approve "$(ask sign "$run"/*)" ada bo
+    for n in $(seq 300); do echo "$run $n" >"$run/$n.txt"; done
+    approve "$(ask sign "$run"/*.txt)" ada bo
     runs+=("$run")
   done
   for run in "${runs[@]}"; do
-    "$countersign" sign "$run"/* --wait 600 >"$run.log" 2>&1 &
+    "$countersign" sign "$run"/*.txt --wait 600 >"$run.log" 2>&1 &
     pids+=($!)
   done
   eventually has_released $((before + 30))
