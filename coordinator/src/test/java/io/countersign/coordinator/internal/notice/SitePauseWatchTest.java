@@ -5,13 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import akka.actor.testkit.typed.javadsl.BehaviorTestKit;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.HealthBoard;
+import io.countersign.coordinator.internal.health.TestHealth;
 import io.countersign.protocol.internal.node.DeviceCondition;
-import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class SitePauseWatchTest {
@@ -36,24 +34,6 @@ class SitePauseWatchTest {
   }
 
   private static Health health(List<DeviceProtocol.AlarmCount> alarms) {
-    var state =
-        new DeviceProtocol.DeviceState(
-            1,
-            "amber",
-            List.of(),
-            "",
-            true,
-            0,
-            Octets.EMPTY,
-            0,
-            Octets.EMPTY,
-            0,
-            0,
-            0,
-            0,
-            List.of(),
-            alarms);
-    var device = new Health.Device(true, false, Instant.EPOCH, Instant.EPOCH, state);
-    return new Health(Map.of("amber", device), Map.of(), Map.of(), Map.of());
+    return TestHealth.ofDevice("amber", /* reachable= */ true, alarms);
   }
 }

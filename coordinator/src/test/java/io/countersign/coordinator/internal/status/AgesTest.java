@@ -7,6 +7,7 @@ import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.health.Health;
 import io.countersign.coordinator.internal.health.HealthBoard;
+import io.countersign.coordinator.internal.health.TestHealth;
 import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Json;
@@ -16,7 +17,6 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.node.DeviceToken;
 import io.countersign.protocol.testing.RingForge;
 import io.countersign.protocol.testing.TestRing;
-import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.DeviceProtocol.SourceSilence;
 import java.time.Duration;
@@ -56,25 +56,7 @@ class AgesTest {
   }
 
   private static Health health(boolean reachable, List<DeviceProtocol.AlarmCount> alarms) {
-    var state =
-        new DeviceProtocol.DeviceState(
-            1,
-            DEVICE,
-            List.of(),
-            "",
-            true,
-            0,
-            Octets.EMPTY,
-            0,
-            Octets.EMPTY,
-            0,
-            0,
-            0,
-            0,
-            List.of(),
-            alarms);
-    var device = new Health.Device(reachable, false, Instant.EPOCH, Instant.EPOCH, state);
-    return new Health(Map.of(DEVICE, device), Map.of(), Map.of(), Map.of());
+    return TestHealth.ofDevice(DEVICE, reachable, alarms);
   }
 
   @Test
