@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.inbox.InboxListing;
+import io.countersign.admin.internal.session.Proposer;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.unlock.Unlocking;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.internal.CardLocation;
+import io.countersign.client.Outcome;
+import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.cli.CountersignCommand;
@@ -29,6 +34,7 @@ import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.LockState;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,9 +69,7 @@ class ChangeUnlocksTest {
       String arming = unlock(server, change, "");
       String foreign = unlock(server, change, "ab".repeat(32));
       server.put("/v1/inbox/delegations", new DelegationView.Listing(List.of()));
-      ConnectionFile file =
-          ConnectionFile.of(
-              ring, List.of(new ClientConfig.Coordinator(TestRing.COORDINATOR, server.api())));
+      ConnectionFile file = connection(server);
       Files.writeString(home.resolve("connection"), file.text());
       Approver ada =
           Approver.over(new CardConnection(file, home.resolve("records"), card, text -> {}), card);
@@ -90,6 +94,46 @@ class ChangeUnlocksTest {
                   .distinct())
           .containsExactly(bound, change.id().hex());
     }
+  }
+
+  @Test
+  void unlockingAsksForSharesThatAreOpenOnlyForAResharing(@TempDir Path home) throws Exception {
+    ApproverCard card =
+        CardLocation.of(home.resolve("ada.card")).create("ada", "correct horse".toCharArray());
+    try (FakeCoordinator server =
+            new FakeCoordinator(MADE.tls(TestRing.COORDINATOR), records(card));
+        Session session =
+            Session.of(new Proposer(connection(server), home, () -> card), Listener.SILENT)) {
+      server.put(
+          "/v1/locks",
+          new LocksView(
+              List.of(
+                  share("device-1", LockState.HELD),
+                  share("device-2", LockState.ARMED),
+                  share("device-3", LockState.HELD))));
+      RequestView waiting =
+          ReleaseSheetTest.view(
+              MADE.adminRequest(new byte[1], Instant.now()), RequestView.COLLECTING);
+      server.put("/v1/requests", Map.of("requests", List.of()));
+      server.put("/v1/requests/" + waiting.id(), waiting);
+      server.put("/v1", waiting); // The server answers a POST from the parent path.
+
+      Unlocking.Result result = new Unlocking(session, "main").run("", Duration.ZERO);
+
+      assertThat(result.outcome()).isEqualTo(Outcome.PENDING);
+      assertThat(server.bodies).hasSize(1);
+      assertThat(Octets.of(server.bodies.get(0).path("content").binaryValue()))
+          .isEqualTo(UnlockDocument.of(ring, "main", List.of("device-1", "device-3"), "").encode());
+    }
+  }
+
+  private static LocksView.Share share(String device, String state) {
+    return new LocksView.Share("main", device, state, 2, List.of("ada", "bob", "cy"), "");
+  }
+
+  private ConnectionFile connection(FakeCoordinator server) {
+    return ConnectionFile.of(
+        ring, List.of(new ClientConfig.Coordinator(TestRing.COORDINATOR, server.api())));
   }
 
   @Test

@@ -22,6 +22,7 @@ final class FakeCoordinator implements AutoCloseable {
   final Map<String, byte[]> answers = new ConcurrentHashMap<>();
   final List<String> paths = new CopyOnWriteArrayList<>();
   final List<String> posted = new CopyOnWriteArrayList<>();
+  final List<JsonNode> bodies = new CopyOnWriteArrayList<>();
 
   /** Each runs at one submission, which is then refused for not extending the chain. */
   final Queue<Runnable> conflicts = new ConcurrentLinkedQueue<>();
@@ -58,6 +59,7 @@ final class FakeCoordinator implements AutoCloseable {
         send(exchange, 422, Json.write(Map.of("code", "refused", "detail", "approval:chain: no")));
         return;
       }
+      bodies.add(Json.read("test", body, JsonNode.class));
       posted.addAll(
           List.of(
               Json.read("test", body, JsonNode.class).path("evidence").asText().split(" ", -1)));
