@@ -116,8 +116,8 @@ public final class NodeCommands {
       name = "software",
       description = {
         "Print the SHA-256 hash of this installation.",
-        "Devices and heartbeat sources compare this hash. Before you upgrade devices, add"
-            + " the new hash to heartbeat.software on their sources."
+        "Devices and heartbeat sources compare this hash. Before you upgrade devices, have"
+            + " the new build approved with 'countersign ring software'."
       },
       mixinStandardHelpOptions = true)
   int software(
