@@ -4,6 +4,7 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.ChangeSettings;
 import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.file.Leftovers;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.internal.assessment.Cures;
@@ -16,10 +17,15 @@ import io.countersign.protocol.evidence.internal.custody.HotStandbys;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The operations on the copies that a ring's record lists. */
@@ -167,5 +173,24 @@ public final class Backups {
           return fewer;
         },
         "it lists no copy " + String.join(", ", ids));
+  }
+
+  /** Returns the files without the request that an earlier run wrote, and without its answers. */
+  public static List<Path> among(List<Path> files, Path request, List<Path> answers)
+      throws IOException {
+    Set<Path> others = new HashSet<>();
+    for (Path answer : answers) {
+      others.add(Leftovers.entry(answer));
+    }
+    if (Files.isRegularFile(request) && Files.isReadable(request)) {
+      try (InputStream in = Files.newInputStream(request)) {
+        if (Release.startsWith("recipient")
+            .or(Release.startsWith("proof"))
+            .test(Octets.of(in.readNBytes(32)))) {
+          others.add(Leftovers.entry(request));
+        }
+      }
+    }
+    return Leftovers.without(files, file -> others.contains(Leftovers.entry(file)));
   }
 }

@@ -2,6 +2,7 @@ package io.countersign.admin.internal.ca;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.file.Leftovers;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.client.ca.CaOperation;
 import io.countersign.client.ca.CaResult;
@@ -48,6 +49,22 @@ public record OcspFolder(CertificateAuthority ca, String key, Path directory, Li
 
   /** The responses written, and the result of the last batch. */
   public record Result(List<Written> written, CaResult<List<OcspResponse>> last) {}
+
+  /** Returns the files without the directory, pending file and responses of an earlier run. */
+  public static List<Path> inputsAmong(List<Path> files, Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return files;
+    }
+    Path own = directory.toRealPath();
+    return Leftovers.without(
+        files,
+        file -> {
+          Path entry = Leftovers.entry(file);
+          return own.equals(entry.getParent())
+              ? Leftovers.isPending(file) || read(file).filter(OcspStatus::isResponse).isPresent()
+              : own.equals(entry);
+        });
+  }
 
   /** Returns the certificates that need a new response of this lifetime. */
   public List<X509Certificate> due(Duration lifetime) throws InterruptedException {
@@ -105,11 +122,15 @@ public record OcspFolder(CertificateAuthority ca, String key, Path directory, Li
   }
 
   private Optional<Octets> present(BigInteger serial) {
-    if (!Files.isRegularFile(file(serial))) {
+    return read(file(serial)).map(Octets::of);
+  }
+
+  private static Optional<byte[]> read(Path file) {
+    if (!Files.isRegularFile(file)) {
       return Optional.empty();
     }
-    try (InputStream in = Files.newInputStream(file(serial))) {
-      return Optional.of(Octets.of(in.readNBytes(MAX_RESPONSE_BYTES)));
+    try (InputStream in = Files.newInputStream(file)) {
+      return Optional.of(in.readNBytes(MAX_RESPONSE_BYTES));
     } catch (IOException unreadable) {
       return Optional.empty();
     }

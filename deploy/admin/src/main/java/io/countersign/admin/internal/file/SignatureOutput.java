@@ -29,8 +29,7 @@ public record SignatureOutput(OutputFile signature, Optional<OutputFile> evidenc
       throw new AdminException(
           Reason.LOCAL, "--evidence is written beside the signature: name a file with --output");
     }
-    String base = name.endsWith(SUFFIX) ? name.substring(0, name.length() - SUFFIX.length()) : name;
-    OutputFile evidence = OutputFile.of(OutputFile.derived(base + ".evidence"), existing, inputs);
+    OutputFile evidence = OutputFile.of(OutputFile.derived(evidenceName(name)), existing, inputs);
     if (evidence.isSameAs(signature)) {
       throw new AdminException(
           Reason.LOCAL,
@@ -48,5 +47,11 @@ public record SignatureOutput(OutputFile signature, Optional<OutputFile> evidenc
   public void requireReplaceable(Predicate<Octets> valid) {
     signature.requireReplaceable(valid);
     evidence.ifPresent(file -> file.requireReplaceable(content -> false));
+  }
+
+  /** Returns the name of the evidence beside a signature. */
+  public static String evidenceName(String name) {
+    String base = name.endsWith(SUFFIX) ? name.substring(0, name.length() - SUFFIX.length()) : name;
+    return base + ".evidence";
   }
 }

@@ -31,7 +31,6 @@ public record SignatureTargets(String output, boolean evidence, boolean force) {
   public List<SignatureOutput> of(
       List<DocumentSource> sources, Optional<FileFormat> format, List<Path> otherInputs)
       throws IOException {
-    UnaryOperator<String> naming = naming(format, isDirectory());
     if (sources.size() > 1) {
       requireSeparateFiles(sources);
     }
@@ -39,7 +38,7 @@ public record SignatureTargets(String output, boolean evidence, boolean force) {
     sources.forEach(source -> inputs.add(source.path()));
     List<SignatureOutput> targets = new ArrayList<>();
     for (DocumentSource source : sources) {
-      String name = destination(source, naming);
+      String name = destination(source, format);
       SignatureOutput target = SignatureOutput.of(name, evidence, force, inputs);
       for (SignatureOutput earlier : targets) {
         if (earlier.signature().isSameAs(target.signature())) {
@@ -72,14 +71,24 @@ public record SignatureTargets(String output, boolean evidence, boolean force) {
     return name -> apart && known.embeds() ? name : known.output(name, format.get().options());
   }
 
-  private boolean isDirectory() {
+  boolean isDirectory() {
     return output.endsWith("/");
   }
 
-  private String destination(DocumentSource source, UnaryOperator<String> naming)
+  /** Returns the name of a document's result, and creates nothing. */
+  String name(DocumentSource source, Optional<FileFormat> format) throws IOException {
+    UnaryOperator<String> naming = naming(format, isDirectory());
+    if (isDirectory()) {
+      return OutputFile.derived(output + naming.apply(source.name()));
+    }
+    return output.isEmpty() ? source.defaultOutput(naming) : output;
+  }
+
+  private String destination(DocumentSource source, Optional<FileFormat> format)
       throws IOException {
+    String name = name(source, format);
     if (!isDirectory()) {
-      return output.isEmpty() ? source.defaultOutput(naming) : output;
+      return name;
     }
     try {
       Files.createDirectories(Path.of(output));
@@ -88,7 +97,7 @@ public record SignatureTargets(String output, boolean evidence, boolean force) {
           Reason.LOCAL,
           "cannot make the directory %s (%s): name another output".formatted(output, Causes.of(e)));
     }
-    return OutputFile.derived(output + naming.apply(source.name()));
+    return name;
   }
 
   private void requireSeparateFiles(List<DocumentSource> sources) throws IOException {

@@ -111,11 +111,14 @@ public final class CallerFiles implements Closeable {
    * replaced only with force.
    */
   public void result(Path original) throws IOException {
-    if (!inputs.contains(original) && !Files.isDirectory(original)) {
+    if (Files.isDirectory(original)) {
+      return;
+    }
+    if (!inputs.contains(original)) {
       results.add(original);
       input(original);
-      pendingFileOf(original);
     }
+    pendingFileOf(original); // A repeated command's pattern names its earlier results as inputs.
   }
 
   /** Lets the command keep, resume and remove the request for an output. */

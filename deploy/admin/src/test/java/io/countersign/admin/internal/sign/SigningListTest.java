@@ -114,6 +114,15 @@ class SigningListTest {
   }
 
   @Test
+  void aSecondRunDoesNotMatchThePendingRequests() throws IOException {
+    create("../signing.conf.pending/1.pending", "orders.pending");
+    String list = text("out", "{ files = \"**/*.pending\", key = a }").replace("/dist\"", "\"");
+
+    assertThat(results(list.getBytes(StandardCharsets.UTF_8)))
+        .containsExactly("out/dist/orders.pending.sig");
+  }
+
+  @Test
   void aSeventeenthKeyIsRefused() throws IOException {
     StringBuilder rules = new StringBuilder();
     for (char key = 'a'; key <= 'q'; key++) {

@@ -93,6 +93,21 @@ class CallerFilesTest {
     assertThat(out.resolve("a.rpm.pending")).doesNotExist();
   }
 
+  @Test
+  void aRequestIsRemovedAlthoughItsResultWasNamed() throws IOException {
+    Path result = Files.writeString(caller.resolve("a.sig"), "signature");
+    Path pending = Files.writeString(caller.resolve("a.sig.pending"), "request");
+    try (CallerFiles files = new CallerFiles(temporary, "nobody", name -> false)) {
+      Files.writeString(files.input(result), "other");
+      Path copy = files.input(pending);
+      files.result(result);
+      Files.delete(copy);
+      assertThat(files.collect(Files.getOwner(caller), /* force= */ true)).isEmpty();
+    }
+    assertThat(result).hasContent("signature");
+    assertThat(pending).doesNotExist();
+  }
+
   private CallerFiles signingInto(Path out) throws IOException {
     CallerFiles files = new CallerFiles(temporary, "nobody", name -> false);
     files.output(out);

@@ -35,4 +35,14 @@ public final class OcspStatus {
       return false;
     }
   }
+
+  /** Returns true if the bytes have the outer structure of a response. */
+  public static boolean isResponse(byte[] bytes) {
+    try {
+      return OCSPResponse.getInstance(bytes) != null;
+    } catch (RuntimeException e) {
+      // Bouncy Castle reports a wrong structure with many unchecked types.
+      return false;
+    }
+  }
 }

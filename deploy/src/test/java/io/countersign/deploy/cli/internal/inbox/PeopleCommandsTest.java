@@ -210,6 +210,18 @@ class PeopleCommandsTest {
   }
 
   @Test
+  void signResumesWhenItsPendingFileIsNamedToo() throws Exception {
+    String deed = Files.writeString(folder.resolve("deed"), "A deed.").toString();
+    String pending = deed + ".jws.pending";
+    int waiting = run("sign", deed, "--as", "jws", "--wait", "0");
+    assertThat(waiting).isIn(4, 5);
+    String request = Files.readString(Path.of(pending));
+
+    assertThat(run("sign", deed, pending, "--as", "jws", "--wait", "0")).isIn(4, 5);
+    assertThat(Path.of(pending)).hasContent(request);
+  }
+
+  @Test
   void watchesUntilTheWaitIsOver() throws Exception {
     String id = submit("A lease.");
 

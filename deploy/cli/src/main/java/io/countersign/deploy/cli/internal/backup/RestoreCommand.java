@@ -91,6 +91,7 @@ public final class RestoreCommand implements Callable<Integer> {
     if (whenDown.isPresent()) {
       return standBy(whenDown.get());
     }
+    paths = Backups.among(paths, Path.of(REQUEST), answers);
     if (!paths.isEmpty() && !options.folder().exists()) {
       options.defaultToRingOfFile(Backups.ringOf(paths.get(0)));
     }

@@ -58,6 +58,7 @@ final class VerifyBackupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    paths = Backups.among(paths, Path.of(REQUEST), answers);
     if (!options.folder().exists()) {
       options.defaultToRingOfFile(Backups.ringOf(paths.get(0)));
     }

@@ -81,6 +81,7 @@ final class CaOcspCommand implements Callable<Integer> {
     if (Files.exists(directory) && !Files.isDirectory(directory)) {
       throw new CommandFailure(ExitCode.LOCAL, directory + " is a file: name a directory");
     }
+    files = OcspFolder.inputsAmong(files, directory);
     try (CertificateAuthority ca = options.open()) {
       if (all) {
         options.warnIfIncomplete(ca);

@@ -4,6 +4,7 @@ import io.countersign.admin.internal.ca.CertificateFiles;
 import io.countersign.admin.internal.ca.CertificateSearch;
 import io.countersign.admin.internal.ca.SshRevocations;
 import io.countersign.admin.internal.ca.UnknownSshSerials;
+import io.countersign.admin.internal.file.Leftovers;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.RevocationReason;
 import io.countersign.client.ca.internal.Searches;
@@ -81,6 +82,7 @@ final class CaRevokeCommand implements Callable<Integer> {
     if (search.isGiven()) {
       return revokeFound();
     }
+    files = Leftovers.without(files, Leftovers::isPending);
     if (output.isSsh()) {
       return revokeSsh();
     }

@@ -15,6 +15,7 @@ import io.countersign.admin.internal.sign.RawJob;
 import io.countersign.admin.internal.sign.RawSigning;
 import io.countersign.admin.internal.sign.SeveralFiles;
 import io.countersign.admin.internal.sign.SignatureTargets;
+import io.countersign.admin.internal.sign.SigningInputs;
 import io.countersign.admin.internal.sign.SigningList;
 import io.countersign.client.FileFormat;
 import io.countersign.client.SigningOptions;
@@ -186,11 +187,12 @@ public final class SignCommand implements PlainCommand {
     }
     SignatureAlgorithm algorithm =
         Algorithms.of(scheme, hash.isEmpty() ? digest.defaultHash() : hash);
+    Optional<FileFormat> format = formats.format(algorithm);
+    files = new SigningInputs(destinations(), format).among(files, Console::say);
     DocumentSource source = digest.source(files.isEmpty() ? "" : files.get(0));
     Optional<Document> byDigest = digest.document(algorithm);
     SigningOptions signing = request.signing();
     evidence.check(signing.mode(), !output.isEmpty());
-    Optional<FileFormat> format = formats.format(algorithm);
     if (orCancel && (files.size() > 1 || evidence.later())) {
       throw new CommandFailure(
           ExitCode.LOCAL, "--or-cancel is for one file, without --combine later");
@@ -221,8 +223,7 @@ public final class SignCommand implements PlainCommand {
     List<Path> inputs =
         CommandInputs.of(
             options, Stream.concat(formats.inputs().stream(), oidc.inputs()).toArray(Path[]::new));
-    List<SignatureOutput> targets =
-        new SignatureTargets(output, evidence.wanted(), force).of(sources, format, inputs);
+    List<SignatureOutput> targets = destinations().of(sources, format, inputs);
     targets.forEach(target -> target.signature().apartFromJson(options.json()));
     try (SigningSession session =
         oidc.isGiven()
@@ -261,6 +262,10 @@ public final class SignCommand implements PlainCommand {
             session, new FormatJob(session, source.argument(), one, targets.get(0), true));
       }
     }
+  }
+
+  private SignatureTargets destinations() {
+    return new SignatureTargets(output, evidence.wanted(), force);
   }
 
   private int signList(Path file) throws IOException, InterruptedException {
@@ -362,9 +367,7 @@ public final class SignCommand implements PlainCommand {
       SigningOptions signing)
       throws IOException, InterruptedException {
     SignatureOutput target =
-        new SignatureTargets(output, evidence.wanted(), force)
-            .of(List.of(source), Optional.empty(), CommandInputs.of(options))
-            .get(0);
+        destinations().of(List.of(source), Optional.empty(), CommandInputs.of(options)).get(0);
     target.signature().apartFromJson(options.json());
     try (Session session = Session.open(options.existing(), Console::say)) {
       RecordSync.refresh(session);
