@@ -89,6 +89,15 @@ public record AdminDocument(long sequence, Octets previous, List<Ring.KeySet> fu
   }
 
   /**
+   * Returns the owner consents that must follow a document's signature, in the order of the keys.
+   *
+   * @throws EvidenceException if it is not a valid next record
+   */
+  public static List<OwnerConsent> attachedConsents(byte[] octets, Ring ring) {
+    return ring.view().nextUnsigned(parse(octets)).attachedConsents;
+  }
+
+  /**
    * Returns the format version that the ring has once a document is applied.
    *
    * @throws EvidenceException if it is not a valid next record

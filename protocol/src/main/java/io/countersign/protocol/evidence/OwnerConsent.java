@@ -141,15 +141,31 @@ public final class OwnerConsent {
   /**
    * Requires exactly the consents that a change needs.
    *
-   * @param signatures in hex, by key name
+   * @param signatures in hex, by key name; all empty if the consents follow the record
+   * @return the consents that must follow the record, which the caller verifies
    */
-  static void requireGiven(
+  static List<OwnerConsent> requireGiven(
       RingView before, Configuration next, Map<String, String> signatures, int version) {
     List<OwnerConsent> needed = needed(before, next, version);
+    if (Feature.ATTACHED_CONSENTS.in(before.formatVersion)
+        && signatures.size() == needed.size()
+        && needed.stream().allMatch(consent -> "".equals(signatures.get(consent.key())))) {
+      return List.copyOf(needed);
+    }
     for (OwnerConsent consent : needed) {
       consent.requireGiven(before, signatures.getOrDefault(consent.key(), ""), version);
     }
     require(signatures.size() == needed.size(), "it carries a consent that it does not need");
+    return List.of();
+  }
+
+  /**
+   * Verifies this consent's {@link #proof}, given in hex, against the ring before the change.
+   *
+   * @throws EvidenceException {@code ring-record:consent}
+   */
+  public void requireProof(Ring before, String hex) {
+    requireGiven(before.view(), hex, Versions.PROOFS);
   }
 
   private void requireGiven(RingView before, String hex, int version) {

@@ -45,7 +45,8 @@ public record RecordDraft(Jws.Unsigned unsigned, int version, int remaining) {
    * Like {@link #of(Ring, Configuration, int, int)}, for a change that needs the consent of keys.
    *
    * @param consents by key name, the signature of each of {@link OwnerConsent#needed}; in version
-   *     4, what {@link OwnerConsent#proof} makes of it
+   *     4, what {@link OwnerConsent#proof} makes of it. From version 6, no bytes for each if they
+   *     are to follow the signed record
    */
   public static RecordDraft of(
       Ring ring, Configuration content, Map<String, Octets> consents, int earliest, int maxBytes) {

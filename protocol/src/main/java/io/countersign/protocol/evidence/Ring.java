@@ -217,8 +217,10 @@ public final class Ring {
   public static final class Next {
     private final String text;
     private final RingView view;
+    private final RingView before;
 
-    private Next(String text, RingView view) {
+    private Next(String text, RingView before, RingView view) {
+      this.before = before;
       this.text = text;
       this.view = view;
     }
@@ -230,7 +232,12 @@ public final class Ring {
 
     /** Returns true if a text is this record, with this or another valid signature. */
     public boolean isSame(String other) {
-      return RecordTexts.same(new Ring(view), text, other);
+      try {
+        return text.equals(other)
+            || (RecordTexts.same(text, other) && before.next(other).hash.equals(view.hash));
+      } catch (EvidenceException invalid) {
+        return false;
+      }
     }
 
     public long sequence() {
@@ -269,7 +276,8 @@ public final class Ring {
    *     ring-record}, {@code ring-record:sequence}, {@code ring-record:change}
    */
   public Next next(String text) {
-    return new Next(text, view().next(text));
+    RingView before = view();
+    return new Next(text, before, before.next(text));
   }
 
   /**

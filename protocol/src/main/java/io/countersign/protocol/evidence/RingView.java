@@ -1,6 +1,7 @@
 package io.countersign.protocol.evidence;
 
 import io.countersign.protocol.evidence.internal.change.ChangedApprovers;
+import io.countersign.protocol.evidence.internal.form.AttachedConsents;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Memo;
 import io.countersign.protocol.evidence.internal.form.Versions;
@@ -76,6 +77,9 @@ final class RingView {
    * The successor that took effect. It is weak, or one old snapshot would retain all later ones.
    */
   private volatile WeakReference<RingView> applied = new WeakReference<>(null);
+
+  /** The consents that must follow this record's signature. Set before the view is shared. */
+  volatile List<OwnerConsent> attachedConsents = List.of();
 
   private RingView(
       Configuration content,
@@ -250,12 +254,14 @@ final class RingView {
    * @param text compact JWS
    */
   RingView next(String text) {
-    Jws jws = parse(text);
+    Jws jws = parse(AttachedConsents.strip(text));
     requireSigned(jws);
-    return nextUnsigned(jws);
+    RingView next = nextUnsigned(jws);
+    AttachedConsents.require(new Ring(this), next.attachedConsents, text);
+    return next;
   }
 
-  /** Like {@link #next(String)}, without checking the signature. */
+  /** Like {@link #next(String)}, without checking the signature or attached consents. */
   RingView nextUnsigned(Jws jws) {
     RingView known = applied.get();
     return known != null && known.hash.equals(jws.payloadSha256())
@@ -302,7 +308,8 @@ final class RingView {
     }
     ConfigurationDelta delta = Json.read("ring-record", json, ConfigurationDelta.class);
     RingView next = next(delta.applyTo(configuration(), frame), hash, version);
-    OwnerConsent.requireGiven(this, next.configuration(), delta.consents(), version);
+    next.attachedConsents =
+        OwnerConsent.requireGiven(this, next.configuration(), delta.consents(), version);
     return next;
   }
 
@@ -331,7 +338,7 @@ final class RingView {
   /** Returns true if the text is a JWS of this record, ignoring the signature. */
   boolean isOf(String text) {
     try {
-      return parse(text).payloadSha256().equals(hash);
+      return parse(AttachedConsents.strip(text)).payloadSha256().equals(hash);
     } catch (EvidenceException e) {
       return false;
     }

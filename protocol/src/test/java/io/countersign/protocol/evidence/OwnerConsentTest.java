@@ -15,13 +15,12 @@ import io.countersign.protocol.evidence.internal.quorum.Quorum;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.record.ProposedRecord;
 import io.countersign.protocol.testing.FurtherKey;
+import io.countersign.protocol.testing.TestConsents;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
-import io.countersign.protocol.thresholdrsa.SignedOctets;
-import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -363,24 +362,7 @@ class OwnerConsentTest extends PeopleRingFixture {
   }
 
   private ConsentVotes votes(SignedRequest request, Integer... devices) {
-    Ring.KeySet key = ring.key(MAIN).orElseThrow();
-    var sharing = key.sharing(SigningMode.PARALLEL).orElseThrow();
-    List<Integer> signers = List.of(devices);
-    int row = sharing.phf().rowsSeparating(signers).get(0);
-    var header =
-        new AttemptPlan(1, SigningMode.PARALLEL, sharing.keyId(), 0, row, signers)
-            .header(key, request.request(), request.id());
-    List<ConsentVotes.Vote> votes =
-        signers.stream()
-            .map(
-                index ->
-                    new ConsentVotes.Vote(
-                        index,
-                        Octets.of(
-                            MADE.identity("device-" + index)
-                                .sign(SignedOctets.vote(header.hash(), index).toByteArray()))))
-            .toList();
-    return new ConsentVotes(request.jws().text(), 1, "parallel", row, votes);
+    return TestConsents.votes(MADE, ring, request, devices);
   }
 
   @Test

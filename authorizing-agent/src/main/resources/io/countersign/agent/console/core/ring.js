@@ -108,7 +108,8 @@ export class Ring {
   /** Takes the next record, or throws and stays as it is. @param {string} text */
   async extend(text) {
     const last = this.#view;
-    const jws = parseJws(text, 'ring', MAX_RECORD);
+    // Owner consents may follow a tilde. The nodes verify them.
+    const jws = parseJws(String(text).split('~', 1)[0], 'ring', MAX_RECORD);
     await verifyJws(jws, last.admin, 'ring-record:signature');
     const next = await viewOf(nextState(last.state, jws.payload, hex(await sha256(jws.payload))));
     // Another call may have taken this record meanwhile.

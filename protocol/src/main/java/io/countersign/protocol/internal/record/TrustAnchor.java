@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.form.AttachedConsents;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Optional;
@@ -115,6 +116,7 @@ public record TrustAnchor(Octets genesis, Optional<Ring> state) {
   }
 
   private static Octets hash(String record) {
-    return Jws.parse(record, RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256();
+    return Jws.parse(AttachedConsents.strip(record), RingRecord.TYPE, Jws.MAX_CHARS)
+        .payloadSha256();
   }
 }

@@ -10,6 +10,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.evidence.internal.form.AttachedConsents;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyState;
 import java.nio.charset.StandardCharsets;
@@ -170,7 +171,9 @@ public final class Copies {
     for (String record : records) {
       String payload =
           new String(
-              Jws.parse(record, RingRecord.TYPE, Jws.MAX_CHARS).payload().toByteArray(),
+              Jws.parse(AttachedConsents.strip(record), RingRecord.TYPE, Jws.MAX_CHARS)
+                  .payload()
+                  .toByteArray(),
               StandardCharsets.UTF_8);
       for (Custody.Copy copy : copies) {
         if (!HotStandbys.isHot(copy)

@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.form.AttachedConsents;
 import io.countersign.protocol.evidence.internal.key.RecordTexts;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.offline.EvidenceFile;
@@ -269,7 +270,8 @@ final class KnownRing {
 
   /** Returns the SHA-256 of the payload of record 0. */
   static Octets fingerprint(String record) {
-    return Jws.parse(record, RingRecord.TYPE, Jws.MAX_CHARS).payloadSha256();
+    return Jws.parse(AttachedConsents.strip(record), RingRecord.TYPE, Jws.MAX_CHARS)
+        .payloadSha256();
   }
 
   Ring ring() {

@@ -87,6 +87,9 @@ public enum Feature {
    */
   ONE_ROUND_REFRESH(6),
 
+  /** Owner consents may follow a record's signature, so that all approve in one round. */
+  ATTACHED_CONSENTS(6),
+
   /** Shares that are open for an order wait longer for a new device. */
   HOLDS_FOR_NEW_DEVICES(6),
 

@@ -4,6 +4,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.form.AttachedConsents;
 import java.util.stream.Stream;
 
 /**
@@ -20,7 +21,10 @@ public final class RecordTexts {
     return dot > 0 && dot == other.lastIndexOf('.') && one.regionMatches(0, other, 0, dot);
   }
 
-  /** Returns true if the other text is the same record of this ring, and validly signed too. */
+  /**
+   * Returns true if the other text is the same record of this ring, and validly signed too. Its
+   * attached consents are not verified, so keep the verified text.
+   */
   public static boolean same(Ring ring, String verified, String other) {
     // The equal headers name the one key that may have signed.
     return verified.equals(other)
@@ -31,7 +35,9 @@ public final class RecordTexts {
 
   private static boolean isSigned(String text, AdminKey key) {
     try {
-      key.verify(Jws.parse(text, RingRecord.TYPE, Jws.MAX_CHARS), "ring-record:signature");
+      key.verify(
+          Jws.parse(AttachedConsents.strip(text), RingRecord.TYPE, Jws.MAX_CHARS),
+          "ring-record:signature");
       return true;
     } catch (EvidenceException e) {
       return false;
