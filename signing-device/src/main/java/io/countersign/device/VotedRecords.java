@@ -1,6 +1,7 @@
 package io.countersign.device;
 
 import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.evidence.internal.form.AttachedConsents;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.text.Causes;
@@ -9,6 +10,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -56,7 +58,7 @@ record VotedRecords(Path folder) {
     return Files.exists(file(sequence, digest));
   }
 
-  /** Returns a stored record, or no bytes. */
+  /** Returns a stored record, followed by any attached consents, or no bytes. */
   Octets read(long sequence, Octets digest) throws IOException {
     Path file = file(sequence, digest);
     if (!Files.exists(file) || Files.size(file) > Wire.MAX_CONTENT) {
@@ -68,10 +70,12 @@ record VotedRecords(Path folder) {
 
   /** Returns the record if a request to an admin key names it by this digest, or no bytes. */
   static Octets matching(Octets document, Octets digest) {
+    String text = new String(document.toByteArray(), StandardCharsets.ISO_8859_1);
+    Octets input = Octets.of(AttachedConsents.strip(text).getBytes(StandardCharsets.ISO_8859_1));
     boolean matches =
         Stream.of(KeyType.values())
             .anyMatch(
-                type -> MessageVerifier.digest(type.defaultAlgorithm(), document).equals(digest));
+                type -> MessageVerifier.digest(type.defaultAlgorithm(), input).equals(digest));
     return matches ? document : Octets.EMPTY;
   }
 

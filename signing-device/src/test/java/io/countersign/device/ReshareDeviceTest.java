@@ -21,6 +21,7 @@ import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.internal.x509.CopyMessage;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.testing.RecordRequests;
+import io.countersign.protocol.testing.TestConsents;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -250,13 +251,39 @@ class ReshareDeviceTest {
     assertThat(vote(3, resuming, promised).toString()).contains("record:resumed");
   }
 
-  private DeviceProtocol vote(int index, SignedRequest request, Octets record) {
+  @Test
+  void aRecordIsVotedForOnlyWithItsAttachedConsentWhichTheDeviceKeeps() throws Exception {
+    TestConsents change = new TestConsents(Bench.TEST_RING, ring);
+    start(1, List.of(RingRecord.SWA));
+    Octets record = Octets.of(change.record.octets());
+    SignedRequest request =
+        RecordRequests.named(Bench.TEST_RING, "record", record.toByteArray(), Instant.now());
+    String consent = change.suffix(1, 2, 3);
+
+    assertThat(vote(1, request, record).toString()).contains("has not consented");
+    assertThat(vote(1, request, record, change.suffix(1, 2)).toString()).contains("votes of 3");
+    assertThat(vote(1, request, record, consent)).isInstanceOf(DeviceProtocol.Voted.class);
+
+    Plan plan = Bench.plan(request, SigningMode.PARALLEL, 1, 1, 2, 3);
+    ask("device-1", new TestAttempt(request, plan).signPartially());
+    assertThat(applied("device-1").promised().toByteArray())
+        .asString()
+        .isEqualTo(change.record.input() + consent);
+  }
+
+  private DeviceProtocol vote(int index, SignedRequest request, Octets record, String... consents) {
     List<String> approvals =
         Stream.of(1, 2)
             .map(n -> RecordRequests.approval(Bench.TEST_RING, "agent-" + index + "-" + n, request))
             .toList();
     Plan plan = Bench.plan(request, SigningMode.PARALLEL, 1, 1, 2, 3);
-    return ask(Bench.device(index), Bench.prepare(request, plan, record, approvals));
+    return ask(
+        Bench.device(index),
+        Bench.prepare(
+            request,
+            plan,
+            record,
+            Stream.concat(approvals.stream(), Stream.of(consents)).toList()));
   }
 
   private ReshareMessage.Applied applied(String name) {

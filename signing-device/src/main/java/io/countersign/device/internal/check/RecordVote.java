@@ -15,9 +15,11 @@ import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.CustodyEffects;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.evidence.internal.form.AttachedConsents;
 import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Refusal.Code;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -50,6 +52,22 @@ public record RecordVote(Ring ring, String self, ShareInventory holdings) {
         holdings.lock(key.name()).ifPresent(lock -> requireOpenable(lock, key.name(), next));
       }
     }
+  }
+
+  /**
+   * Returns a record followed by its verified {@link AttachedConsents}, for the device to store.
+   * Without them, a partial signature would bind the device to a record that no node applies.
+   *
+   * @param approvals as the coordinator sent them
+   * @throws io.countersign.protocol.evidence.EvidenceException {@code ring-record:consent}
+   */
+  public Octets withConsents(Octets document, List<String> approvals) {
+    byte[] bytes = document.toByteArray();
+    String text =
+        new String(bytes, StandardCharsets.US_ASCII)
+            + approvals.stream().filter(AttachedConsents::isSuffix).findFirst().orElse("");
+    AttachedConsents.require(ring, AdminDocument.attachedConsents(bytes, ring), text);
+    return Octets.of(text.getBytes(StandardCharsets.US_ASCII));
   }
 
   private void requireSigner() {

@@ -27,6 +27,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.delegation.Revocation;
+import io.countersign.protocol.evidence.internal.form.AttachedConsents;
 import io.countersign.protocol.evidence.internal.key.Contributions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.Mandate;
@@ -327,11 +328,18 @@ public final class DeviceCore {
     long ringRecord = prepareChecks.ringRecord(checked, prepare.content());
     slot.ifPresent(one -> ledger.requireSlot(one, request));
     checkRecord(ledger, request, prepare.content(), ringRecord, now);
+    Optional<Octets> record =
+        Optional.ofNullable(prepare.content())
+            .filter(content -> ringRecord > 0)
+            .map(
+                content ->
+                    new RecordVote(ring, self.name(), holdings)
+                        .withConsents(content, prepare.approvals()));
     PendingCrls crls = CrlSigning.beforeVote(step.state(), ring, checked, prepare.content(), now);
     AttemptLedger withRoom = room.require(ledger, checked, ringRecord, now);
     admit(checked, prepare);
 
-    keepRecord(request, prepare.content(), ringRecord);
+    record.ifPresent(text -> keepRecord(request, text, ringRecord));
     Octets signature = signVote(checked, prepare);
     Voted vote =
         new Voted(
@@ -367,7 +375,11 @@ public final class DeviceCore {
     QuorumCheck count = quorum.with(ledger::requireUnrevoked);
     return slot.isPresent()
         ? count.requireOfMandate(slot.get().mandate(), request, prepare.approvals(), now)
-        : count.require(request, prepare.approvals(), now);
+        : count.require(request, withoutConsents(prepare.approvals()), now);
+  }
+
+  private static List<String> withoutConsents(List<String> approvals) {
+    return approvals.stream().filter(one -> !AttachedConsents.isSuffix(one)).toList();
   }
 
   /** Checks that a proposed record is permitted, and is this device's only one of its number. */
@@ -389,11 +401,11 @@ public final class DeviceCore {
     ledger.requireCommitment(ringRecord, request, now);
   }
 
-  /** Stores the content if it is a configuration record. */
-  private void keepRecord(SigningRequest request, @Nullable Octets content, long ringRecord) {
-    if (content != null && AutomaticRecord.isDeclared(ring, request)) {
+  /** Stores a configuration record, so that it can be finished whoever else loses it. */
+  private void keepRecord(SigningRequest request, Octets content, long ringRecord) {
+    if (AutomaticRecord.isDeclared(ring, request)) {
       holdings.keep(content);
-    } else if (content != null && ringRecord > 0) {
+    } else {
       holdings.keep(ringRecord, request.dochash(), content);
     }
   }
