@@ -9,7 +9,7 @@ import io.countersign.coordinator.journal.JournalFile;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -196,7 +196,9 @@ public final class EmbeddedDirectory implements RequestDirectory {
   @Override
   public boolean mayChangeRing(String persistenceId) {
     try {
-      return request(persistenceId).map(SigningRule::isRingRecord).orElse(true);
+      return request(persistenceId)
+          .map(one -> RequestKind.of(one) == RequestKind.ADMIN)
+          .orElse(true);
     } catch (IOException e) {
       return true; // Loading the request reports the damage.
     }

@@ -33,8 +33,8 @@ public interface RequestDirectory {
   default void oneMoreEnded() {}
 
   /**
-   * Returns false only if a request is known not to be for a configuration record. Resharing need
-   * not wait until such a request is loaded. May block.
+   * Returns false only if a request is known not to be for a configuration record or a consent.
+   * Resharing need not wait until such a request is loaded. May block.
    */
   default boolean mayChangeRing(String persistenceId) {
     return true;

@@ -38,6 +38,7 @@ import io.countersign.coordinator.internal.notice.RefreshReminder;
 import io.countersign.coordinator.internal.notice.SitePauseWatch;
 import io.countersign.coordinator.internal.pause.PauseBoard;
 import io.countersign.coordinator.internal.pause.PauseRelay;
+import io.countersign.coordinator.internal.request.ConsentBook;
 import io.countersign.coordinator.internal.request.RecordOrder;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.status.Activity;
@@ -147,8 +148,10 @@ final class Wiring {
         context.spawn(ConfigDistributor.create(setup, log, channel, fromDistributor), "registrar");
     ActorRef<VetoForwarder.Message> vetoes =
         context.spawn(VetoForwarder.create(setup, board, channel), "vetoes");
+    ConsentBook consents = new ConsentBook();
     var custodyParts =
         new CustodyActor.Parts(
+            consents,
             monotonicClock,
             board,
             log,
@@ -204,6 +207,7 @@ final class Wiring {
             new LatestBook(),
             new AtomicReference<>(RecordOrder.UNREAD),
             CardUses.get(context.getSystem()),
+            consents,
             new PauseRelay(
                 ring,
                 setup.clock(),

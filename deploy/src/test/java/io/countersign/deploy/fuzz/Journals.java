@@ -101,6 +101,7 @@ final class Journals {
             new RequestEvent.AnswerGiven("amber", "ada", some, some, some, 1),
             new RequestEvent.AnswersChecked("amber", List.of("ada"), List.of(), true, 1),
             new RequestEvent.Unlocked(1),
+            new RequestEvent.Consented(0, Octets.ofHex("01"), 1),
             new RequestEvent.Failed("late", 1),
             new RequestEvent.Expired(1));
     return Part.events(serializer, all);

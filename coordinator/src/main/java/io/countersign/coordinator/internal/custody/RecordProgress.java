@@ -21,7 +21,7 @@ public record RecordProgress(long record, List<AppliedStatement> applied, List<P
    * A record for which devices say that they gave a partial signature. They sign no other of its
    * number.
    *
-   * @param document its signing input, which a caller validates
+   * @param document its signing input and any attached consents, which a caller validates
    */
   public record Promise(String document, List<String> devices) {
     public Promise {

@@ -117,7 +117,7 @@ final class RecordSigning {
       return List.of();
     }
     Octets document = state.resolved().content().orElseThrow();
-    Optional<String> signed = state.signature().flatMap(state.resolved()::ringRecord);
+    Optional<String> signed = state.signature().flatMap(state::ringRecord);
     boolean superseded =
         draft == null
             ? abandoned.contains(document.sha256())

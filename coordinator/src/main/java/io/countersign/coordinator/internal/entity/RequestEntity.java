@@ -213,7 +213,7 @@ final class RequestEntity extends EventSourcedBehavior<RequestCommand, RequestEv
   private void applyRecord(RequestState stored) {
     stored
         .signature()
-        .flatMap(signature -> stored.resolved().ringRecord(signature))
+        .flatMap(stored::ringRecord)
         .ifPresent(record -> effects.run(List.of(new RequestEffect.ApplyRecord(record))));
   }
 

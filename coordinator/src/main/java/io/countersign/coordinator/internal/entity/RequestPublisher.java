@@ -99,6 +99,7 @@ final class RequestPublisher {
       announce(stored);
     }
     shownOf = stored;
+    parts.consents().note(stored);
     RequestView view = views.of(stored, progress, quorumView);
     announceRefusals(stored, view, quorumView);
     announceDifferences(stored, view, quorumView);

@@ -13,6 +13,7 @@ import io.countersign.coordinator.internal.node.SecureChannel;
 import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.internal.pause.PauseRelay;
+import io.countersign.coordinator.internal.request.ConsentBook;
 import io.countersign.coordinator.internal.request.RecordOrder;
 import io.countersign.coordinator.internal.request.RequestCore;
 import io.countersign.coordinator.internal.status.Counters;
@@ -59,6 +60,7 @@ public record RequestServices(
     LatestBook delegations,
     AtomicReference<RecordOrder> order,
     CardUses cards,
+    ConsentBook consents,
     PauseRelay pauses,
     ActorRef<RequestNotice> parent) {
 

@@ -180,6 +180,7 @@ final class RequestSteps {
         parts.delegations().get(),
         Objects.requireNonNull(parts.order().get()),
         parts.cards(),
+        parts.consents(),
         parts.pauses().book());
   }
 

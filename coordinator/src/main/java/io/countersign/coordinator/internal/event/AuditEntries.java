@@ -132,6 +132,7 @@ public final class AuditEntries {
         || event instanceof RequestEvent.AnswerGiven
         || event instanceof RequestEvent.AnswersChecked
         || event instanceof RequestEvent.Unlocked
+        || event instanceof RequestEvent.Consented
         || event instanceof RequestEvent.MandateEnded)) {
       throw new IllegalStateException("no handler for " + event.getClass());
     }

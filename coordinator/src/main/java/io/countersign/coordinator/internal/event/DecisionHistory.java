@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.event;
 
 import io.countersign.coordinator.internal.support.With;
 import io.countersign.protocol.evidence.SignedDissent;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -12,15 +13,18 @@ import java.util.Optional;
  * @param given the number of approvals ever stored, by agent and device
  * @param lastDissent the latest refusal or withdrawal
  * @param dissents the latest refusal or withdrawal in each agent's name
+ * @param consents the proofs of the owner consents that follow a record, by their place
  */
 public record DecisionHistory(
     Map<List<String>, Integer> given,
     Optional<RequestEvent.Dissented> lastDissent,
     Map<String, RequestEvent.Dissented> dissents,
     StoredAnswers answers,
-    Timeline timeline) {
+    Timeline timeline,
+    Map<Integer, Octets> consents) {
   static final DecisionHistory NONE =
-      new DecisionHistory(Map.of(), Optional.empty(), Map.of(), StoredAnswers.NONE, Timeline.EMPTY);
+      new DecisionHistory(
+          Map.of(), Optional.empty(), Map.of(), StoredAnswers.NONE, Timeline.EMPTY, Map.of());
 
   /** Returns how many approvals of an agent were stored for a device. */
   public int given(String agent, String device) {
@@ -45,7 +49,8 @@ public record DecisionHistory(
         lastDissent,
         dissents,
         answers,
-        timeline);
+        timeline,
+        consents);
   }
 
   DecisionHistory with(RequestEvent.Dissented dissent) {
@@ -54,14 +59,25 @@ public record DecisionHistory(
         Optional.of(dissent),
         With.entry(dissents, dissent.agent(), dissent),
         answers,
-        timeline);
+        timeline,
+        consents);
   }
 
   DecisionHistory with(StoredAnswers later) {
-    return new DecisionHistory(given, lastDissent, dissents, later, timeline);
+    return new DecisionHistory(given, lastDissent, dissents, later, timeline, consents);
+  }
+
+  DecisionHistory with(RequestEvent.Consented consent) {
+    return new DecisionHistory(
+        given,
+        lastDissent,
+        dissents,
+        answers,
+        timeline,
+        With.entry(consents, consent.index(), consent.proof()));
   }
 
   DecisionHistory with(Timeline later) {
-    return new DecisionHistory(given, lastDissent, dissents, answers, later);
+    return new DecisionHistory(given, lastDissent, dissents, answers, later, consents);
   }
 }

@@ -32,6 +32,7 @@ public final class EventSerializer extends JacksonEventSerializer {
           Map.entry("answer-given/1", RequestEvent.AnswerGiven.class),
           Map.entry("answers-checked/1", RequestEvent.AnswersChecked.class),
           Map.entry("unlocked/1", RequestEvent.Unlocked.class),
+          Map.entry("consented/1", RequestEvent.Consented.class),
           Map.entry("failed/1", RequestEvent.Failed.class),
           Map.entry("expired/1", RequestEvent.Expired.class));
 

@@ -181,6 +181,13 @@ public sealed interface RequestEvent {
   /** This unlock request has opened all its devices. {@link Expired} follows. */
   record Unlocked(long at) implements RequestEvent {}
 
+  /**
+   * A key has consented to this configuration record.
+   *
+   * @param index the consent's place among those that follow the record, from 0
+   */
+  record Consented(int index, Octets proof, long at) implements RequestEvent {}
+
   /** The request will not be signed. */
   record Failed(String reason, long at) implements RequestEvent {
     /** Truncates a reason that an old journal may hold at full length. */

@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
+import io.countersign.protocol.evidence.internal.form.AttachedConsents;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
@@ -181,6 +182,9 @@ public record RequestState(
     if (event instanceof RequestEvent.Unlocked) {
       return with(history.answers().complete());
     }
+    if (event instanceof RequestEvent.Consented e) {
+      return with(approvals, declined, withdrawn, history.with(e));
+    }
     if (event instanceof RequestEvent.Covered e) {
       return with(mandate.with(e, ring));
     }
@@ -289,6 +293,16 @@ public record RequestState(
     return ending
         .filter(RequestEvent.Signed.class::isInstance)
         .map(e -> ((RequestEvent.Signed) e).signature());
+  }
+
+  /** Returns the signed configuration record with its consents, if the document is one (I3). */
+  public Optional<String> ringRecord(Octets signature) {
+    return resolved().ringRecord(signature).map(jws -> jws + consentSuffix());
+  }
+
+  /** Returns the stored owner consents as they follow their record; usually empty. */
+  public String consentSuffix() {
+    return AttachedConsents.suffix(List.copyOf(new TreeMap<>(history.consents()).values()));
   }
 
   /** Returns the refusal that ended the request as a veto. */

@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Configuration;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.KeyEpochs;
+import io.countersign.protocol.evidence.OwnerConsent;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -47,6 +48,7 @@ public final class ResolvedRequest {
   private volatile @Nullable ResolvedRequest revised;
   private volatile @Nullable Mandate mandate;
   private volatile @Nullable Configuration proposed;
+  private volatile @Nullable List<OwnerConsent> consents;
   private volatile boolean allowedByRevision;
 
   /** A cached header with the arguments that it was derived from. */
@@ -297,8 +299,21 @@ public final class ResolvedRequest {
     return Optional.ofNullable(proposed);
   }
 
-  /** Returns the signed configuration record, if the document is one (I3). */
-  public Optional<String> ringRecord(Octets signature) {
+  /** Returns the owner consents that must follow this record, unless the request is over. */
+  public List<OwnerConsent> attachedConsents(Ring ring) {
+    if (!SigningRule.isRingRecord(request()) || content.isEmpty() || whyOver(ring).isPresent()) {
+      return List.of();
+    }
+    List<OwnerConsent> read = consents;
+    if (read == null) {
+      read = AdminDocument.attachedConsents(content.get().toByteArray(), ring);
+      consents = read;
+    }
+    return read;
+  }
+
+  /** Returns the JWS of the signed configuration record, if the document is one. */
+  Optional<String> ringRecord(Octets signature) {
     return content
         .filter(document -> SigningRule.isRingRecord(request()))
         .map(document -> AdminDocument.signed(document.toByteArray(), signature.toByteArray()));

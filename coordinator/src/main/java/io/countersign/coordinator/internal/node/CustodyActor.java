@@ -13,7 +13,9 @@ import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.coordinator.internal.custody.CustodyDriver;
 import io.countersign.coordinator.internal.custody.CustodyEffect;
 import io.countersign.coordinator.internal.custody.CustodyInput;
+import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.health.HealthBoard;
+import io.countersign.coordinator.internal.request.ConsentBook;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -56,6 +58,7 @@ public final class CustodyActor extends AbstractBehavior<CustodyActor.Message> {
 
   /** The actor's collaborators. */
   public record Parts(
+      ConsentBook consents,
       InstantSource monotonicClock,
       HealthBoard board,
       GroupCommitter log,
@@ -112,7 +115,16 @@ public final class CustodyActor extends AbstractBehavior<CustodyActor.Message> {
   }
 
   private Behavior<Message> onTake(Take message) {
-    queued.addAll(driver.step(message.input(), now()));
+    CustodyDriver.Context now = now();
+    queued.addAll(driver.step(message.input(), now));
+    if (message.input() instanceof CustodyInput.FromDevice) {
+      parts
+          .consents()
+          .promised(
+              driver.progress(now).promised().stream()
+                  .map(RecordProgress.Promise::document)
+                  .toList());
+    }
     return proceed();
   }
 

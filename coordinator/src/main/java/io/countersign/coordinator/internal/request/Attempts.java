@@ -27,6 +27,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** Plans a request's signing attempts, enforces their deadlines and handles their failure. */
 final class Attempts {
@@ -277,7 +278,9 @@ final class Attempts {
         new DeviceProtocol.Plan(
             plan.attempt(), plan.mode(), plan.keyId(), plan.epoch(), plan.row(), plan.signers()),
         plan.header(),
-        approvals);
+        step.stored().history().consents().isEmpty()
+            ? approvals
+            : Stream.concat(approvals.stream(), Stream.of(step.stored().consentSuffix())).toList());
   }
 
   /**

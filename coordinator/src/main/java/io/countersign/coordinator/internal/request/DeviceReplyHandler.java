@@ -241,7 +241,7 @@ final class DeviceReplyHandler {
           step, "approvals stopped counting while the devices signed", List.of(), List.of());
       return;
     }
-    step.resolved()
+    step.stored()
         .ringRecord(result)
         .ifPresent(record -> step.effect(new RequestEffect.ApplyRecord(record)));
     RequestEvent.AttemptPlanned plan = Attempts.plan(step.stored());

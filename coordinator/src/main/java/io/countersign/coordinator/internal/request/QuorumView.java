@@ -93,15 +93,14 @@ public final class QuorumView {
     return ring;
   }
 
-  /** Returns why a request for a record must wait for its turn or for proof, if it must. */
+  /** Returns why a request for a record must wait for consents, its turn or proof, if it must. */
   Optional<String> whyHeld() {
     if (!SigningRule.isRingRecord(stored.resolved().request())) {
       return Optional.empty();
     }
     // Approvals are proof, so it is too early to miss any while they come in.
-    return context
-        .order()
-        .whyHeld(stored, this, context.wallClock())
+    return ConsentGate.whyHeld(stored, ring)
+        .or(() -> context.order().whyHeld(stored, this, context.wallClock()))
         .or(() -> planner().approvalsComplete() ? gate().whyHeld() : Optional.empty());
   }
 

@@ -104,6 +104,7 @@ import java.util.Optional;
  *  63    any idle    a record lacks proof that a key    waiting       nothing; see SurvivalGate
  *                    survives it
  *  64    any idle    a pause stops it                   waiting       nothing; Failed if those who resume do not keep it
+ *  65    any idle    a record lacks a key's consent     waiting       Consented once it is signed, Failed if it is refused
  * </pre>
  *
  * <p>"Asking" is voting, releasing, chaining or proving; in proving, lines 15, 17 and 18 are line
@@ -250,6 +251,10 @@ public final class RequestCore {
         step.resolved().whyOver(step.ring()).or(QuorumView.of(step)::whyNotResumed);
     if (over.isPresent()) {
       step.emit(new RequestEvent.Failed(over.get(), step.seconds()));
+      return;
+    }
+    ConsentGate.collect(step);
+    if (!step.isOpen()) {
       return;
     }
     if (!step.stored().isUse()) {

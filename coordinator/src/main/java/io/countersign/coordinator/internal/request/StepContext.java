@@ -30,6 +30,7 @@ public record StepContext(
     DelegationBook delegations,
     RecordOrder order,
     CardUses cards,
+    ConsentBook consents,
     PauseBook pauses) {
 
   /** Creates a context without other requests for records. */
@@ -53,6 +54,7 @@ public record StepContext(
         delegations,
         RecordOrder.NONE,
         new CardUses(),
+        new ConsentBook(),
         PauseBook.EMPTY);
   }
 

@@ -77,6 +77,7 @@ public final class Counters {
           || event instanceof RequestEvent.AnswerGiven
           || event instanceof RequestEvent.AnswersChecked
           || event instanceof RequestEvent.Unlocked
+          || event instanceof RequestEvent.Consented
           || event instanceof RequestEvent.MandateEnded
           || event instanceof RequestEvent.Dissented)) {
         throw new IllegalStateException("no handler for " + event.getClass());

@@ -64,6 +64,7 @@ class EventSerializerTest {
         "answers-checked/1",
         new RequestEvent.AnswersChecked("amber", List.of("ada"), List.of("bo"), false, 1795254007));
     SAMPLES.put("unlocked/1", new RequestEvent.Unlocked(1795254007));
+    SAMPLES.put("consented/1", new RequestEvent.Consented(1, Octets.ofHex("0102"), 1795254007));
     SAMPLES.put("failed/1", new RequestEvent.Failed("too few", 1795254006));
     SAMPLES.put("expired/1", new RequestEvent.Expired(1795254007));
   }

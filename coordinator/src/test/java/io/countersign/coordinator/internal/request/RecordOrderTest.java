@@ -99,8 +99,7 @@ class RecordOrderTest {
     bench.answerAll();
     bench.compute();
     order = order.with(bench.stored, bench.last.quorumView());
-    String record =
-        bench.stored.resolved().ringRecord(bench.stored.signature().orElseThrow()).orElseThrow();
+    String record = bench.stored.ringRecord(bench.stored.signature().orElseThrow()).orElseThrow();
     ring.take(ring.next(record));
   }
 

@@ -69,6 +69,7 @@ public final class RequestBench {
   DelegationBook delegations = DelegationBook.EMPTY;
 
   final CardUses cards = new CardUses();
+  ConsentBook consents = new ConsentBook();
   RecordOrder order = RecordOrder.NONE;
 
   RequestCore.Step last;
@@ -137,6 +138,7 @@ public final class RequestBench {
                 delegations,
                 order,
                 cards,
+                consents,
                 PauseBook.EMPTY));
     RequestState folded = stored;
     for (RequestEvent event : last.events()) {
