@@ -16,11 +16,29 @@ status_has() {
 await_status() { until_true 120 status_has "$1"; }
 await_no_fault() { await_status '.findings | all(.state == "advice" and .cause != "resharing")'; }
 
+# Gives the key owner consent. A change that the administrators have approved then ends with the request for that consent.
+demand_consent() {
+  local ids person change='key settings main --no-owner-consent'
+  typed ada 'countersign key settings main --owner-consent'
+  in_terminal ada "countersign $change --wait 0" "$typed_log" || true
+  mapfile -t ids < <(grep -aoP 'request \K[0-9a-f]{64}(?= is for)' "$typed_log")
+  [ ${#ids[@]} -eq 2 ] || fail "not a consent and a record: $(cat "$typed_log")"
+  for person in ben cy; do
+    in_terminal $person "countersign approve ${ids[1]} --card $person.card --connection team.connection" "$typed_log"
+  done
+  on user@ada "countersign request cancel ${ids[0]}"
+  await_status '.open == 0'
+  ! in_terminal ada "countersign $change --wait 0" "$typed_log" || fail "the change was made without consent"
+  grep -aq 'key main has not consented' "$typed_log" || fail "$(cat "$typed_log")"
+  stage "a change ends with its consent"
+}
+
 add_a_site() {
   local cure
   typed lis 'sudo countersign ring join --site lis --address lis.example.org --approvers'
   send lis lis.join ada
   order_late 'device add lis.join'
+  grep -aq 'key main must consent too' "$typed_log" || fail "no consent was asked: $(cat "$typed_log")"
   await_status '.findings | any(.cause == "change-unfinished")'
   on user@ada 'countersign device add lis.join --wait 0' || [[ $? = [45] ]] || fail "the repeated command"
   await_status '[.findings[] | select(.state != "advice").subject] == ["device lis"]'

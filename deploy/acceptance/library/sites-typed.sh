@@ -11,7 +11,7 @@ hand_out_connection() { :; }
 # Approves the requests that the running command has made.
 approve_printed() {
   local id person approving
-  grep -aoP 'request \K[0-9a-f]{64}' "$typed_log" | uniq | grep -vxFf "$work/approved" >"$typed_log.ids" || return 0
+  grep -aoP 'request \K[0-9a-f]{64}' "$typed_log" | awk '!seen[$0]++' | grep -vxFf "$work/approved" >"$typed_log.ids" || return 0
   hand_out_connection
   while read -r -u 5 id; do
     echo "$id" >>"$work/approved"

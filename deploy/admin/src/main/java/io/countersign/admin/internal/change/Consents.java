@@ -3,52 +3,118 @@ package io.countersign.admin.internal.change;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.OwnerConsent;
+import io.countersign.protocol.evidence.RecordDraft;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.ConsentVotes;
+import io.countersign.protocol.evidence.internal.form.AttachedConsents;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Obtains the consents of the keys to which a change widens access. */
+/** The requests for the consents of the keys to which one change widens access. */
 final class Consents {
-  private Consents() {}
+  /** Room for one attached consent, whose request, signature and votes are in hex. */
+  private static final int ROOM = 4 * SignedRequest.MAX_CHARS;
 
-  /** Returns them by key, as a record of this version carries them. */
-  static Map<String, Octets> obtain(
-      Session session, Signatures signatures, Configuration content, int version)
-      throws IOException, InterruptedException {
+  private final Session session;
+  private final Signatures signatures;
+  private final int version;
+  private final boolean attached;
+  private final Map<String, PendingRequests.Spec> specs = new LinkedHashMap<>();
+
+  /** Prepares the requests, and reports why each is needed. */
+  Consents(Session session, Signatures signatures, Configuration content, int version)
+      throws IOException {
+    this.session = session;
+    this.signatures = signatures;
+    this.version = version;
     List<OwnerConsent> needed = OwnerConsent.needed(session.ring(), content, version);
-    List<PendingRequests.Spec> wishes = new ArrayList<>();
+    this.attached = canAttach(session.ring(), content, needed.size(), session.config().requester());
     for (OwnerConsent consent : needed) {
       session
           .listener()
           .progress(
-              "the approvers of key %s must consent first: %s"
-                  .formatted(consent.key(), String.join("; ", consent.reasons())));
-      wishes.add(
+              "the approvers of key %s must consent %s: %s"
+                  .formatted(
+                      consent.key(),
+                      attached ? "too" : "first",
+                      String.join("; ", consent.reasons())));
+      specs.put(
+          consent.key(),
           signatures.agreement(
               consent.key(), consent.title(), consent.unsigned().octets(), consent.algorithm()));
     }
-    List<Octets> signed = signatures.obtain(wishes);
+  }
+
+  /**
+   * Returns true if a change can take {@link AttachedConsents}. It must fit into one record with
+   * them, and leave the proposer's credentials, with which the command collects them afterwards.
+   */
+  static boolean canAttach(Ring ring, Configuration content, int count, String proposer) {
+    int room = AttachedConsents.MAX_CHARS - count * ROOM;
+    return count > 0
+        && Feature.ATTACHED_CONSENTS.in(ring.formatVersion())
+        && credentials(ring.record(), proposer).equals(credentials(content.record(), proposer))
+        && room >= ROOM
+        && RecordDraft.of(ring, content, ring.formatVersion(), room).remaining() == 0;
+  }
+
+  private static Set<String> credentials(RingRecord record, String name) {
+    return Stream.concat(
+            record.parties().stream()
+                .filter(party -> party.name().equals(name) && !party.revoked())
+                .flatMap(party -> Stream.of(party.identity(), party.tls())),
+            record.agents().stream()
+                .filter(card -> card.name().equals(name) && !card.revoked())
+                .map(RingRecord.AgentEntry::userKey))
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the record's field of consents. Unless they are attached, it waits for them. */
+  Map<String, Octets> forPayload() throws IOException, InterruptedException {
+    return attached
+        ? specs.keySet().stream().collect(Collectors.toMap(key -> key, key -> Octets.EMPTY))
+        : proofs(signatures.obtain(List.copyOf(specs.values())));
+  }
+
+  /** Has a record signed, in one round with any attached consents, and returns its whole text. */
+  String signedRecord(Jws.Unsigned record, PendingRequests.Spec request)
+      throws IOException, InterruptedException {
+    if (!attached) {
+      return record.with(signatures.obtain(request).toByteArray()).text();
+    }
+    List<Octets> signed = signatures.obtainTogether(List.copyOf(specs.values()), request);
+    return record.with(signed.get(specs.size()).toByteArray()).text()
+        + AttachedConsents.suffix(List.copyOf(proofs(signed).values()));
+  }
+
+  private Map<String, Octets> proofs(List<Octets> signed) throws IOException, InterruptedException {
     Map<String, Octets> byKey = new LinkedHashMap<>();
-    for (int i = 0; i < needed.size(); i++) {
+    for (Map.Entry<String, PendingRequests.Spec> spec : specs.entrySet()) {
+      Octets signature = signed.get(byKey.size());
       byKey.put(
-          needed.get(i).key(),
-          !Feature.VOTED_CONSENTS.in(version)
-              ? signed.get(i)
-              : OwnerConsent.proof(signed.get(i), votes(session, wishes.get(i))));
+          spec.getKey(),
+          Feature.VOTED_CONSENTS.in(version)
+              ? OwnerConsent.proof(signature, votes(spec.getValue()))
+              : signature);
     }
     return byKey;
   }
 
-  private static ConsentVotes votes(Session session, PendingRequests.Spec signed)
-      throws IOException, InterruptedException {
+  private ConsentVotes votes(PendingRequests.Spec signed) throws IOException, InterruptedException {
+
     EvidenceFile evidence =
         EvidenceFile.parse(session.api().evidence(session.requests().of(signed).id().hex()));
     return new ConsentVotes(

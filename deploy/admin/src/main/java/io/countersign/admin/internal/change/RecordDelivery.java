@@ -16,8 +16,10 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.form.AttachedConsents;
 import io.countersign.protocol.evidence.internal.key.RecordTexts;
 import io.countersign.protocol.reshare.internal.AppliedStatement;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -231,13 +233,21 @@ public final class RecordDelivery {
     return byKey;
   }
 
+  /** A record's signing input, and the suffix of its {@link AttachedConsents}. */
+  record Promised(Octets document, String consents) {}
+
   /** Returns the valid next record that most devices are bound to. */
-  Optional<byte[]> promised() throws InterruptedException {
+  Optional<Promised> promised() throws InterruptedException {
     for (RecordProgress.Promise promise : session.api().progress().promised()) {
-      byte[] document = promise.document().getBytes(StandardCharsets.US_ASCII);
+      String input = AttachedConsents.strip(promise.document());
+      byte[] document = input.getBytes(StandardCharsets.US_ASCII);
       try {
-        AdminDocument.proposedConfiguration(document, session.ring());
-        return Optional.of(document);
+        AttachedConsents.require(
+            session.ring(),
+            AdminDocument.attachedConsents(document, session.ring()),
+            promise.document());
+        return Optional.of(
+            new Promised(Octets.of(document), promise.document().substring(input.length())));
       } catch (EvidenceException e) {
         session
             .listener()

@@ -85,16 +85,17 @@ final class RecordProposal {
       lines.forEach(this::progress);
     }
     drafts.keep(ring(), content, version);
-    Map<String, Octets> consents;
+    Consents consents = new Consents(session, signatures, content, version);
+    Map<String, Octets> embedded;
     try {
-      consents = Consents.obtain(session, signatures, content, version);
+      embedded = consents.forPayload();
     } catch (ApiException e) {
       if (e.refused() && isAppliedMeanwhile(content)) {
         return;
       }
       throw e;
     }
-    while (signNextPart(content, consents, validity) > 0) {
+    while (signNextPart(content, consents, embedded, validity) > 0) {
       delivery.awaitApplied();
       content =
           new Configuration(RecordDraft.following(ring(), content.record()), content.policy());
@@ -116,8 +117,9 @@ final class RecordProposal {
   }
 
   /** Has the record that devices are bound to signed, and submits it. */
-  void signAndSubmitPromised(byte[] document, Clock clock)
+  void signAndSubmitPromised(RecordDelivery.Promised promised, Clock clock)
       throws IOException, InterruptedException {
+    byte[] document = promised.document().toByteArray();
     long sequence = ring().sequence() + 1;
     // Under the ordinary name, devices that have not voted for it can take part too.
     Roster roster = Roster.of(ring().configuration());
@@ -128,7 +130,9 @@ final class RecordProposal {
     PendingRequests.Spec wish =
         signatures.ofAdminKey(name, document, Purposes.ADMIN, asked.validity(ring()));
     try {
-      delivery.submit(AdminDocument.signed(document, signatures.obtain(wish).toByteArray()));
+      delivery.submit(
+          AdminDocument.signed(document, signatures.obtain(wish).toByteArray())
+              + promised.consents());
     } catch (ApiException e) {
       delivery.fetch();
       if (!e.refused() || ring().sequence() < sequence) {
@@ -145,10 +149,11 @@ final class RecordProposal {
   }
 
   /** Returns the number of records that the change needs after this one. */
-  private int signNextPart(Configuration content, Map<String, Octets> consents, Duration validity)
+  private int signNextPart(
+      Configuration content, Consents consents, Map<String, Octets> embedded, Duration validity)
       throws IOException, InterruptedException {
     RecordDraft draft =
-        RecordDraft.of(ring(), content, consents, format.earliest(), Wire.MAX_CONTENT);
+        RecordDraft.of(ring(), content, embedded, format.earliest(), Wire.MAX_CONTENT);
     signatures.laterSteps().leadTo(content);
     if (draft.remaining() > 0) {
       signatures.laterSteps().expect();
@@ -165,7 +170,7 @@ final class RecordProposal {
       unlocks.file(content, wish, asked.note());
     }
     try {
-      delivery.submit(draft.unsigned().with(signatures.obtain(wish).toByteArray()).text());
+      delivery.submit(consents.signedRecord(draft.unsigned(), wish));
     } catch (Signatures.Unsigned e) {
       if (!e.outcome().isUnfinished()) {
         unlocks.cancel();

@@ -347,19 +347,19 @@ public final class RingUpdater implements AutoCloseable {
   public ChangeResult finishPromised() throws IOException, InterruptedException {
     return run(
         () -> {
-          Optional<byte[]> promised = delivery.promised();
+          Optional<RecordDelivery.Promised> promised = delivery.promised();
           if (promised.isEmpty()) {
             progress(
                 "ring %s is at record %d, and no running device is bound to another"
                     .formatted(ring().name(), ring().sequence()));
             return;
           }
-          byte[] document = promised.get();
+          byte[] document = promised.get().document().toByteArray();
           Configuration before = ring().configuration();
           Configuration after = AdminDocument.proposedConfiguration(document, ring());
           confirm(ChangeSummary.lines(proposal.losses(after, losing), before, after, shortened));
           long sequence = ring().sequence() + 1;
-          proposal.signAndSubmitPromised(document, clock);
+          proposal.signAndSubmitPromised(promised.get(), clock);
           behind = delivery.awaitApplied();
           progress("record %d of ring %s is active".formatted(sequence, ring().name()));
           if (!delivery.awaitStatements()) {

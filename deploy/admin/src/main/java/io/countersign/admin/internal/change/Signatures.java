@@ -27,6 +27,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -166,16 +167,64 @@ public final class Signatures {
     Instant deadline = clock.instant().plus(timeout);
     if (specs.size() > 1) {
       for (PendingRequests.Spec spec : specs) {
-        RequestView view = submit(spec);
-        session.listener().progress("request " + view.id() + " is for " + spec.name());
+        announce(spec);
       }
     }
     List<Octets> signatures = new ArrayList<>();
     for (PendingRequests.Spec spec : specs) {
-      Duration left = Duration.between(clock.instant(), deadline);
-      signatures.add(obtain(spec, left.isNegative() ? Duration.ZERO : left));
+      laterSteps.await(spec);
+      signatures.add(await(spec, deadline));
     }
     return signatures;
+  }
+
+  /**
+   * Submits a record with the consents that the coordinator attaches to it, and waits for all. If
+   * one fails, the others are cancelled.
+   *
+   * @return the consents' signatures, then the record's
+   */
+  List<Octets> obtainTogether(List<PendingRequests.Spec> consents, PendingRequests.Spec record)
+      throws IOException, InterruptedException {
+    Instant deadline = clock.instant().plus(timeout);
+    laterSteps.await(record);
+    Map<String, PendingRequests.Spec> submitted = new LinkedHashMap<>();
+    for (PendingRequests.Spec consent : consents) {
+      submitted.put(announce(consent).id(), consent);
+    }
+    RequestView change = announce(record);
+    submitted.put(change.id(), record);
+    try {
+      if (change.over()) {
+        await(record, deadline); // Reports a refusal without waiting for the owners.
+      }
+      List<Octets> signatures = new ArrayList<>();
+      for (PendingRequests.Spec spec : submitted.values()) {
+        signatures.add(await(spec, deadline));
+      }
+      return signatures;
+    } catch (Unsigned e) {
+      if (!e.outcome().isUnfinished()) {
+        abandon(submitted);
+      }
+      throw e;
+    }
+  }
+
+  /** Cancels and forgets requests, so that a repeated command asks again. Signed ones are kept. */
+  private void abandon(Map<String, PendingRequests.Spec> byId)
+      throws IOException, InterruptedException {
+    for (Map.Entry<String, PendingRequests.Spec> one : byId.entrySet()) {
+      if (!session.api().cancel(one.getKey()).state().equals(RequestView.SIGNED)) {
+        session.requests().forget(one.getValue());
+      }
+    }
+  }
+
+  private RequestView announce(PendingRequests.Spec spec) throws IOException, InterruptedException {
+    RequestView view = submit(spec);
+    session.listener().progress("request " + view.id() + " is for " + spec.name());
+    return view;
   }
 
   private RequestView submit(PendingRequests.Spec spec) throws IOException, InterruptedException {
@@ -193,12 +242,13 @@ public final class Signatures {
 
   /** Like {@link #obtain(List)}, for one request. */
   public Octets obtain(PendingRequests.Spec spec) throws IOException, InterruptedException {
-    return obtain(spec, timeout);
+    return obtain(List.of(spec)).get(0);
   }
 
-  private Octets obtain(PendingRequests.Spec spec, Duration wait)
+  private Octets await(PendingRequests.Spec spec, Instant deadline)
       throws IOException, InterruptedException {
-    laterSteps.await(spec);
+    Duration left = Duration.between(clock.instant(), deadline);
+    Duration wait = left.isNegative() ? Duration.ZERO : left;
     Reply reply;
     try {
       reply = session.operation(spec).ask(wait, session.requestProgress());
