@@ -17,6 +17,7 @@ await_status() { until_true 120 status_has "$1"; }
 await_no_fault() { await_status '.findings | all(.state == "advice" and .cause != "resharing")'; }
 
 # Gives the key owner consent. A change that the administrators have approved then ends with the request for that consent.
+# It is asked anew, and replaced by one whose command waits for both requests.
 demand_consent() {
   local ids person change='key settings main --no-owner-consent'
   typed ada 'countersign key settings main --owner-consent'
@@ -30,6 +31,9 @@ demand_consent() {
   await_status '.open == 0'
   ! in_terminal ada "countersign $change --wait 0" "$typed_log" || fail "the change was made without consent"
   grep -aq 'key main has not consented' "$typed_log" || fail "$(cat "$typed_log")"
+  in_terminal ada "countersign $change --wait 0" "$typed_log" || [ $? -eq 4 ] || fail "it is not asked anew: $(cat "$typed_log")"
+  typed ada 'countersign key settings main --self-approval --replace-pending'
+  await_status '.open == 0'
   stage "a change ends with its consent"
 }
 

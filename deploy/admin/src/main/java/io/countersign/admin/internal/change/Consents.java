@@ -2,8 +2,8 @@ package io.countersign.admin.internal.change;
 
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.PendingRequests;
+import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.evidence.Configuration;
-import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.OwnerConsent;
 import io.countersign.protocol.evidence.RecordDraft;
 import io.countersign.protocol.evidence.Ring;
@@ -60,7 +60,7 @@ final class Consents {
 
   /**
    * Returns true if a change can take {@link AttachedConsents}. It must fit into one record with
-   * them, and leave the proposer's credentials, with which the command collects them afterwards.
+   * them, and leave the proposer's credentials, with which the command then fetches it.
    */
   static boolean canAttach(Ring ring, Configuration content, int count, String proposer) {
     int room = AttachedConsents.MAX_CHARS - count * ROOM;
@@ -89,15 +89,15 @@ final class Consents {
         : proofs(signatures.obtain(List.copyOf(specs.values())));
   }
 
-  /** Has a record signed, in one round with any attached consents, and returns its whole text. */
-  String signedRecord(Jws.Unsigned record, PendingRequests.Spec request)
-      throws IOException, InterruptedException {
-    if (!attached) {
-      return record.with(signatures.obtain(request).toByteArray()).text();
-    }
-    List<Octets> signed = signatures.obtainTogether(List.copyOf(specs.values()), request);
-    return record.with(signed.get(specs.size()).toByteArray()).text()
-        + AttachedConsents.suffix(List.copyOf(proofs(signed).values()));
+  /** Returns the requests for the consents that follow the record, if any do. */
+  List<PendingRequests.Spec> toAttach() {
+    return attached ? List.copyOf(specs.values()) : List.of();
+  }
+
+  /** Returns true for a request for a consent to another change. */
+  boolean isSuperseded(RequestView other) {
+    return other.name().startsWith("consent of key " + other.key() + " to a change of record ")
+        && specs.values().stream().noneMatch(spec -> spec.digest().hex().equals(other.digest()));
   }
 
   private Map<String, Octets> proofs(List<Octets> signed) throws IOException, InterruptedException {

@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.change;
 
+import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;
@@ -55,6 +56,20 @@ public final class RecordDelivery {
   boolean isApplied(long sequence, Jws.Unsigned record) throws IOException, InterruptedException {
     fetch();
     return session.ring().hash(sequence).equals(Optional.of(record.payload().sha256()));
+  }
+
+  /** Waits for a signed record that the coordinator completes with its consents, and applies it. */
+  void awaitRecord(long sequence, Jws.Unsigned record) throws IOException, InterruptedException {
+    Deadline deadline = Deadline.after(APPLY_TIMEOUT);
+    while (!isApplied(sequence, record)) {
+      if (deadline.hasPassed()) {
+        throw new AdminException(
+            AdminException.Reason.REMOTE,
+            "record %d is signed, but the coordinator has not stored it: see its log for the cause, then run 'countersign ring take --promised'"
+                .formatted(sequence));
+      }
+      deadline.pause(POLL);
+    }
   }
 
   /** Returns the configuration that a record has changed. */

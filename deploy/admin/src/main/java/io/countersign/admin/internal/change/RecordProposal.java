@@ -164,13 +164,18 @@ final class RecordProposal {
     String name = asked.isNotLocal() ? RecordName.ordinary(ring()) : RecordName.of(ring(), draft);
     PendingRequests.Spec wish =
         signatures.ofAdminKey(name, draft.unsigned().octets(), Purposes.ADMIN, validity);
-    settleCompetitors(wish);
+    settleCompetitors(wish, consents);
     OrderUnlocks unlocks = new OrderUnlocks(session);
     if (draft.remaining() == 0) {
       unlocks.file(content, wish, asked.note());
     }
     try {
-      delivery.submit(consents.signedRecord(draft.unsigned(), wish));
+      if (consents.toAttach().isEmpty()) {
+        delivery.submit(draft.unsigned().with(signatures.obtain(wish).toByteArray()).text());
+      } else {
+        signatures.obtainTogether(consents.toAttach(), wish);
+        delivery.awaitRecord(content.record().sequence(), draft.unsigned());
+      }
     } catch (Signatures.Unsigned e) {
       if (!e.outcome().isUnfinished()) {
         unlocks.cancel();
@@ -189,7 +194,7 @@ final class RecordProposal {
   }
 
   /** Names or cancels this requester's open requests for other records of the same number. */
-  private void settleCompetitors(PendingRequests.Spec wish)
+  private void settleCompetitors(PendingRequests.Spec wish, Consents consents)
       throws IOException, InterruptedException {
     if (!asked.replacesPending() && ring().policy().people().isEmpty()) {
       return;
@@ -211,6 +216,11 @@ final class RecordProposal {
         progress(
             "another change still waits, request %s. Whichever is approved first ends the other, whose command must then be run again; --replace-pending cancels it now"
                 .formatted(other.id()));
+      } else if (asked.replacesPending()
+          && !other.over()
+          && other.requester().equals(session.config().requester())
+          && consents.isSuperseded(other)) {
+        RequestView unused = session.api().cancel(other.id());
       }
     }
   }

@@ -167,6 +167,7 @@ public final class Signatures {
     Instant deadline = clock.instant().plus(timeout);
     if (specs.size() > 1) {
       for (PendingRequests.Spec spec : specs) {
+        submit(spec);
         announce(spec);
       }
     }
@@ -179,40 +180,48 @@ public final class Signatures {
   }
 
   /**
-   * Submits a record with the consents that the coordinator attaches to it, and waits for all. If
-   * one fails, the others are cancelled.
+   * Submits a record with the consents that the coordinator attaches to it, and waits until the
+   * record is signed. The coordinator ends the record if a consent fails.
    *
-   * @return the consents' signatures, then the record's
+   * @throws Unsigned for the record if it has ended, and otherwise for the first request that waits
    */
-  List<Octets> obtainTogether(List<PendingRequests.Spec> consents, PendingRequests.Spec record)
+  void obtainTogether(List<PendingRequests.Spec> consents, PendingRequests.Spec record)
       throws IOException, InterruptedException {
     Instant deadline = clock.instant().plus(timeout);
     laterSteps.await(record);
-    Map<String, PendingRequests.Spec> submitted = new LinkedHashMap<>();
+    Map<String, PendingRequests.Spec> open = new LinkedHashMap<>();
     for (PendingRequests.Spec consent : consents) {
-      submitted.put(announce(consent).id(), consent);
+      String id = announce(consent);
+      if (ask(consent, Duration.ZERO).outcome().isUnfinished()) {
+        open.put(id, consent);
+      }
     }
-    RequestView change = announce(record);
-    submitted.put(change.id(), record);
+    announce(record);
     try {
-      if (change.over()) {
-        await(record, deadline); // Reports a refusal without waiting for the owners.
-      }
-      List<Octets> signatures = new ArrayList<>();
-      for (PendingRequests.Spec spec : submitted.values()) {
-        signatures.add(await(spec, deadline));
-      }
-      return signatures;
+      await(record, deadline);
     } catch (Unsigned e) {
-      if (!e.outcome().isUnfinished()) {
-        abandon(submitted);
+      if (e.outcome().isUnfinished()) {
+        for (PendingRequests.Spec consent : open.values()) {
+          await(consent, Instant.EPOCH);
+        }
+      } else {
+        withdraw(open);
+      }
+      throw e;
+    } catch (ApiException e) {
+      if (e.refused()) {
+        withdraw(open);
       }
       throw e;
     }
+    obtained.addAll(consents);
+    withdraw(open); // The record may carry a consent from an earlier request.
   }
 
-  /** Cancels and forgets requests, so that a repeated command asks again. Signed ones are kept. */
-  private void abandon(Map<String, PendingRequests.Spec> byId)
+  /**
+   * Cancels and forgets the requests that are not signed, so that a repeated command asks again.
+   */
+  private void withdraw(Map<String, PendingRequests.Spec> byId)
       throws IOException, InterruptedException {
     for (Map.Entry<String, PendingRequests.Spec> one : byId.entrySet()) {
       if (!session.api().cancel(one.getKey()).state().equals(RequestView.SIGNED)) {
@@ -221,17 +230,18 @@ public final class Signatures {
     }
   }
 
-  private RequestView announce(PendingRequests.Spec spec) throws IOException, InterruptedException {
-    RequestView view = submit(spec);
-    session.listener().progress("request " + view.id() + " is for " + spec.name());
-    return view;
+  private String announce(PendingRequests.Spec spec) throws IOException {
+    String id = session.requests().of(spec).id().hex();
+    session.listener().progress("request " + id + " is for " + spec.name());
+    return id;
   }
 
-  private RequestView submit(PendingRequests.Spec spec) throws IOException, InterruptedException {
+  private void submit(PendingRequests.Spec spec) throws IOException, InterruptedException {
     try {
-      return session
-          .api()
-          .submit(session.requests().of(spec).jws().text(), spec.content().orElse(null));
+      RequestView unused =
+          session
+              .api()
+              .submit(session.requests().of(spec).jws().text(), spec.content().orElse(null));
     } catch (ApiException e) {
       if (CheckCodes.ofRefusal(String.valueOf(e.getMessage())).equals(Remarks.OLDER_NODES)) {
         session.requests().forget(spec); // Or a run without the note would send it again.
@@ -248,13 +258,7 @@ public final class Signatures {
   private Octets await(PendingRequests.Spec spec, Instant deadline)
       throws IOException, InterruptedException {
     Duration left = Duration.between(clock.instant(), deadline);
-    Duration wait = left.isNegative() ? Duration.ZERO : left;
-    Reply reply;
-    try {
-      reply = session.operation(spec).ask(wait, session.requestProgress());
-    } catch (ClientException e) {
-      throw ApiException.of(e);
-    }
+    Reply reply = ask(spec, left.isNegative() ? Duration.ZERO : left);
     if (!reply.isDone()) {
       if (!reply.outcome().isUnfinished()) {
         laterSteps.end(reply.outcome());
@@ -263,6 +267,15 @@ public final class Signatures {
     }
     obtained.add(spec);
     return reply.signature();
+  }
+
+  private Reply ask(PendingRequests.Spec spec, Duration wait)
+      throws IOException, InterruptedException {
+    try {
+      return session.operation(spec).ask(wait, session.requestProgress());
+    } catch (ClientException e) {
+      throw ApiException.of(e);
+    }
   }
 
   /** Forgets the signed requests, once their results are safe. */
