@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.device.internal.core.Input;
 import io.countersign.device.internal.ledger.AttemptLedger;
+import io.countersign.device.internal.ledger.Pauses;
 import io.countersign.device.internal.log.LedgerSnapshot;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
@@ -33,10 +34,12 @@ import io.countersign.protocol.wire.DeviceProtocol.Refused;
 import io.countersign.protocol.wire.DeviceProtocol.Voted;
 import io.countersign.protocol.wire.Refusal;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -287,6 +290,72 @@ class PauseDeviceTest {
     assertPaused(attempt.signPartially());
     device.localPause = Optional.empty();
     device.ask(attempt.signPartially(), PartiallySigned.class);
+  }
+
+  @Test
+  void aDeviceTakesNoPauseBeforeRecordVersion6EvenWithAReceipt() {
+    CoreDevice old = new CoreDevice(1, DeviceLimits.DEFAULT, Bench.vault(1), Bench.RING.snapshot());
+    String voucher = TestPauses.receipt(Bench.TEST_RING, "device-2", pause.id(), false);
+
+    assertThat(old.ask(DeviceProtocol.enclose(new PauseMessage.Hold(pause.text(), voucher))))
+        .containsExactly(DeviceProtocol.enclose(new PauseMessage.Rejected("pause:version")));
+  }
+
+  @Test
+  void aReceiptOfAnEndStartsNoPause() {
+    String ended = TestPauses.receipt(Bench.TEST_RING, "device-2", pause.id(), true);
+
+    assertThat(send(new PauseMessage.Hold(pause.text(), ended))).isEqualTo("pause:receipt");
+    assertThat(
+            device
+                .ask(DeviceProtocol.enclose(new PauseMessage.Receipt(ended)), Refused.class)
+                .refusal()
+                .check())
+        .isEqualTo("message:type");
+  }
+
+  @Test
+  void anEndedPauseIsConfirmedAgainAndNoLongerListed() {
+    SignedPause other = pauses.ofKey("ada");
+    hold(other);
+    end(pauses.resume("ada", pause), pauses.resume("bo", pause));
+
+    assertThat(end()).isEqualTo("ended");
+    assertThat(device.ask(DeviceProtocol.enclose(new PauseMessage.AskPauses())))
+        .containsExactly(DeviceProtocol.enclose(new PauseMessage.Pauses(List.of(other.text()), 1)));
+  }
+
+  @Test
+  void theSecondResumersListsCountAsTheFirstOnesDo() {
+    Mandate endedByBo = MAKE.grant(5);
+    Mandate keptByAda = new TestMandates(Bench.TEST_RING, Bench.NOW.minusSeconds(600)).grant(6);
+    end(
+        pauses.resume("ada", pause, List.of(), List.of(keptByAda.parent().id().hex())),
+        pauses.resume("bo", pause, List.of(endedByBo.parent().id().hex()), List.of()));
+
+    assertEnded(prepareUse(endedByBo));
+    assertEnded(prepareUse(keptByAda));
+  }
+
+  @Test
+  void aReplayedLogEntryChangesNoEnd() {
+    Pauses.Known held = new Pauses.Known(pause, false, Set.of(), 0, Set.of());
+    Pauses.Known ended = new Pauses.Known(pause, true, Set.of("a"), 7, Set.of("b"));
+
+    assertThat(AttemptLedger.EMPTY.pauses().with(held).with(ended).with(held).find(pause.id()))
+        .contains(ended);
+  }
+
+  @Test
+  void theCutoffSparesASingleRequestAndAGrantWithinTheClockSkew() {
+    end(pauses.resume("ada", pause), pauses.resume("bo", pause));
+    Instant cutoff = Bench.NOW.minusSeconds(SignedRequest.CLOCK_SKEW_SECONDS);
+    TestMandates before = new TestMandates(Bench.TEST_RING, cutoff.minusSeconds(1));
+    Octets file = TestMandates.content("a");
+
+    assertEnded(prepareUse(before.grant(5)));
+    device.ask(prepareUse(new TestMandates(Bench.TEST_RING, cutoff).grant(5)), Voted.class);
+    device.ask(prepare(attempt(before.parent(TestRing.MAIN, "document", file)), file), Voted.class);
   }
 
   private void assertEnded(DeviceProtocol message) {

@@ -19,6 +19,7 @@ import io.countersign.protocol.wire.ServerProtocol;
 import io.countersign.protocol.wire.Subject;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -103,6 +104,91 @@ class PauseRulesTest {
 
     assertThat(administrators.suffice(List.of("ada", "duty", "di"))).isFalse();
     assertThat(administrators.suffice(List.of("ada", "cy"))).isTrue();
+  }
+
+  @Test
+  void onlyAnAdministratorPausesARequesterOrTheRing() {
+    add(RingRecord.SWA, "ada", "bo");
+    add(TestRing.MAIN, "cy", "di");
+    people.upgrade(ring, 6);
+
+    for (SignedPause wide :
+        List.of(
+            pauses.of("ada", true, Pause.REQUESTER, TestRing.REQUESTER),
+            pauses.of("ada", false, Pause.RING, ""))) {
+      assertThat(SignedPause.verified(wide.text(), ring, now).id()).isEqualTo(wide.id());
+    }
+    assertThatThrownBy(() -> Pause.of(ring, "cy", Pause.RING, "", "", now, "0".repeat(32)))
+        .hasMessageEndingWith("card of an administrator");
+    assertThatThrownBy(() -> ofKey("eve")).hasMessageEndingWith("who approves for the key");
+    // A requester may have a key's name.
+    Pause ofRequester = pauses.of("ada", false, Pause.REQUESTER, TestRing.MAIN).pause();
+    assertThat(Resumers.of(ring, ofRequester, now).people()).containsExactly("ada", "bo");
+  }
+
+  @Test
+  void theKeysPeopleResumeIfTheAdministratorsHaveNoQuorum() {
+    add(RingRecord.SWA, "ada");
+    add(TestRing.MAIN, "cy", "di");
+    people.upgrade(ring, 6);
+
+    assertThat(Resumers.of(ring, ofKey("ada"), now).people()).containsExactly("cy", "di");
+  }
+
+  @Test
+  void aDeletedKeyHasNeitherNewPausesNorAQuorum() {
+    add(RingRecord.SWA, "ada", "bo");
+    add(TestRing.MAIN, "cy", "di");
+    people.upgrade(ring, 6);
+    people.take(ring, RingChange.of(ring).deleteKey(TestRing.MAIN));
+
+    assertThatThrownBy(() -> ofKey("ada")).hasMessageStartingWith("pause:target");
+    assertThat(new Resumers(ring, TestRing.MAIN, now).haveQuorum()).isFalse();
+  }
+
+  @Test
+  void resumingTakesAQuorumAtAThresholdOfDevices() {
+    RingChange change = people.add(RingChange.of(ring), "ada", DEVICES);
+    people.add(change, "bo", DEVICES.subList(0, 2));
+    people.take(ring, people.add(change, "cy", DEVICES.subList(0, 1)));
+    Resumers resumers = new Resumers(ring, TestRing.MAIN, now);
+
+    assertThat(resumers.suffice(List.of("ada", "bo"))).isTrue();
+    assertThat(resumers.suffice(List.of("ada", "cy"))).isFalse();
+  }
+
+  @Test
+  void aCardCountsThroughItsLastSecond() {
+    add(TestRing.MAIN, "cy");
+    Instant last = Instant.ofEpochSecond(ring.agent("cy").orElseThrow().notAfter());
+
+    assertThat(new Resumers(ring, TestRing.MAIN, last).people()).containsExactly("cy");
+    assertThat(new Resumers(ring, TestRing.MAIN, last.plusSeconds(1)).people()).isEmpty();
+  }
+
+  @Test
+  void aRevokedHolderAndTheHoldersOfARevokedRoleDoNotCount() {
+    add(TestRing.MAIN, "cy", "di");
+    people.take(
+        ring,
+        new TestDelegation(people, ring).addRole(RingChange.of(ring), "duty", DEVICES, "cy", "di"));
+    Resumers administrators = new Resumers(ring, RingRecord.SWA, now);
+
+    people.take(ring, RingChange.of(ring).revoke("cy"));
+    assertThat(administrators.people()).containsExactly("di");
+    people.take(ring, RingChange.of(ring).revoke("duty"));
+    assertThat(administrators.people()).isEmpty();
+  }
+
+  @Test
+  void eachCardHasItsOwnQuotaOfPauses() {
+    add(TestRing.MAIN, "cy", "di");
+    SignedPause byCy = pauses.ofKey("cy");
+    List<SignedPause> full = Collections.nCopies(SignedPause.MAX_PER_CARD, byCy);
+
+    byCy.requireRoom(full.subList(1, full.size()));
+    pauses.ofKey("di").requireRoom(full);
+    assertThatThrownBy(() -> byCy.requireRoom(full)).hasMessageStartingWith("quota:pauses");
   }
 
   @Test
