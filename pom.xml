@@ -656,10 +656,11 @@
       </build>
     </profile>
     <profile>
-      <!-- Mutation testing of conditions: mvn -Ppit -pl protocol,signing-device package. Each module names groups of classes and their tests.
+      <!-- Mutation testing of conditions: mvn -Ppit -pl deploy/admin -am package. Each module names groups of classes and their tests.
            PIT runs a group's tests once more for each of its classes, so a group takes only its own fast tests. -->
       <id>pit</id>
       <properties>
+        <threads>2</threads>
         <excludedGroups></excludedGroups>
       </properties>
       <build>
@@ -684,7 +685,8 @@
             <configuration>
               <!-- A negated condition fails nearly every test. A removed one is what a missing check looks like. -->
               <mutators>REMOVE_CONDITIONALS,CONDITIONALS_BOUNDARY</mutators>
-              <threads>2</threads>
+              <!-- Each group turns PIT on, so a module without the requested group is left alone. -->
+              <skip>true</skip>
               <timeoutConstant>8000</timeoutConstant>
               <jvmArgs>
                 <jvmArg>-XX:+UseSerialGC</jvmArg>

@@ -97,6 +97,7 @@
                   <goal>mutationCoverage</goal>
                 </goals>
                 <configuration>
+                  <skip>false</skip>
                   <reportsDirectory>${project.build.directory}/pit-reports/signing</reportsDirectory>
                   <targetClasses>
                     <param>io.countersign.protocol.thresholdrsa.*</param>
@@ -127,6 +128,7 @@
                   <goal>mutationCoverage</goal>
                 </goals>
                 <configuration>
+                  <skip>false</skip>
                   <reportsDirectory>${project.build.directory}/pit-reports/resharing</reportsDirectory>
                   <targetClasses>
                     <param>io.countersign.protocol.thresholdrsa.Reshar*</param>
@@ -151,6 +153,7 @@
                   <goal>mutationCoverage</goal>
                 </goals>
                 <configuration>
+                  <skip>false</skip>
                   <reportsDirectory>${project.build.directory}/pit-reports/quorum</reportsDirectory>
                   <targetClasses>
                     <param>io.countersign.protocol.evidence.Delegations*</param>
@@ -186,6 +189,7 @@
                   <goal>mutationCoverage</goal>
                 </goals>
                 <configuration>
+                  <skip>false</skip>
                   <reportsDirectory>${project.build.directory}/pit-reports/succession</reportsDirectory>
                   <targetClasses>
                     <param>io.countersign.protocol.evidence.*Rules</param>
@@ -220,6 +224,7 @@
                   <goal>mutationCoverage</goal>
                 </goals>
                 <configuration>
+                  <skip>false</skip>
                   <reportsDirectory>${project.build.directory}/pit-reports/parsers</reportsDirectory>
                   <targetClasses>
                     <param>io.countersign.protocol.evidence.Approval</param>
@@ -252,6 +257,47 @@
                     <param>io.countersign.protocol.evidence.VersionsTest</param>
                     <param>io.countersign.protocol.wire.SealedEnvelopeSerializerTest</param>
                     <param>io.countersign.protocol.wire.WireTest</param>
+                  </targetTests>
+                </configuration>
+              </execution>
+              <execution>
+                <id>formats</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <skip>false</skip>
+                  <reportsDirectory>${project.build.directory}/pit-reports/formats</reportsDirectory>
+                  <targetClasses>
+                    <param>io.countersign.protocol.evidence.internal.limits.FileLimits</param>
+                    <param>io.countersign.protocol.evidence.internal.limits.FormatGroup</param>
+                    <param>io.countersign.protocol.evidence.internal.quorum.Comparison</param>
+                    <param>io.countersign.protocol.internal.policy.Format*</param>
+                    <param>io.countersign.protocol.internal.policy.OwnStatements</param>
+                  </targetClasses>
+                  <targetTests>
+                    <param>io.countersign.protocol.evidence.KeyFormatsTest</param>
+                    <param>io.countersign.protocol.evidence.internal.limits.FileLimitsTest</param>
+                    <param>io.countersign.protocol.evidence.internal.quorum.ComparisonDemandTest</param>
+                    <param>io.countersign.protocol.internal.policy.Format*Test</param>
+                  </targetTests>
+                </configuration>
+              </execution>
+              <execution>
+                <id>pause</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <skip>false</skip>
+                  <reportsDirectory>${project.build.directory}/pit-reports/pause</reportsDirectory>
+                  <targetClasses>
+                    <param>io.countersign.protocol.internal.pause.*</param>
+                  </targetClasses>
+                  <targetTests>
+                    <param>io.countersign.protocol.internal.pause.*Test</param>
                   </targetTests>
                 </configuration>
               </execution>

@@ -65,6 +65,7 @@
                   <goal>mutationCoverage</goal>
                 </goals>
                 <configuration>
+                  <skip>false</skip>
                   <reportsDirectory>${project.build.directory}/pit-reports/device</reportsDirectory>
                   <targetClasses>
                     <param>io.countersign.device.internal.check.*</param>
@@ -92,6 +93,25 @@
                   <excludedTestClasses>
                     <param>io.countersign.device.ForwardingCheckTest</param>
                   </excludedTestClasses>
+                </configuration>
+              </execution>
+              <execution>
+                <id>pause</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <skip>false</skip>
+                  <reportsDirectory>${project.build.directory}/pit-reports/pause</reportsDirectory>
+                  <targetClasses>
+                    <param>io.countersign.device.internal.core.Pause*</param>
+                    <param>io.countersign.device.internal.ledger.Pauses*</param>
+                  </targetClasses>
+                  <targetTests>
+                    <param>io.countersign.device.PauseDeviceTest</param>
+                    <param>io.countersign.device.internal.core.PauseMessagesTest</param>
+                  </targetTests>
                 </configuration>
               </execution>
             </executions>

@@ -88,4 +88,38 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>pit</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <executions>
+              <execution>
+                <id>copies</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <configuration>
+                  <skip>false</skip>
+                  <reportsDirectory>${project.build.directory}/pit-reports/copies</reportsDirectory>
+                  <targetClasses>
+                    <param>io.countersign.admin.internal.inbox.BatchCopies</param>
+                  </targetClasses>
+                  <targetTests>
+                    <param>io.countersign.admin.internal.inbox.BatchCopiesTest</param>
+                    <param>io.countersign.admin.internal.inbox.MandateSheetTest</param>
+                  </targetTests>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
