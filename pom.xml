@@ -40,9 +40,13 @@
     <tests.jit.unprofiled>-XX:+UnlockDiagnosticVMOptions -XX:-C1ProfileBranches -XX:-C1ProfileCalls -XX:-C1ProfileVirtualCalls -XX:-C1ProfileInlinedCalls -XX:-C1ProfileCheckcasts</tests.jit.unprofiled>
     <!-- Big numbers, curves and hashes need it, and get there early. -->
     <tests.jit.early>-XX:CompileCommand=quiet -XX:CompileCommand=CompileThresholdScaling,java.math.*::*,0.05 -XX:CompileCommand=CompileThresholdScaling,sun.security.util.math.*::*,0.05 -XX:CompileCommand=CompileThresholdScaling,sun.security.provider.*::implCompress*,0.05</tests.jit.early>
-    <!-- Further options that suit one machine; deploy/acceptance/checks/junit.sh sets them. -->
-    <tests.machine></tests.machine>
-    <argLine>-XX:+UseSerialGC ${tests.machine} ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early}</argLine>
+    <!-- A cheap start: no full collections while classes load, little inlining, and no generated code for rare reflective calls. -->
+    <tests.start>-XX:MetaspaceSize=256m -XX:NewSize=256m -XX:C1MaxInlineSize=12 -Dsun.reflect.inflationThreshold=1000</tests.start>
+    <!-- Huge pages, without a warning where there are none. -->
+    <tests.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:-PrintWarnings -Xlog:pagesize=off</tests.pages>
+    <!-- Leaves the interpreter early, and leaves verifying classes to the scenarios. deploy/acceptance/checks/junit.sh sets this for its machine. -->
+    <tests.machine>${tests.pages} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:Tier3InvocationThreshold=100 -XX:Tier3CompileThreshold=800 -XX:Tier3MinInvocationThreshold=30 -XX:Tier3BackEdgeThreshold=4000</tests.machine>
+    <argLine>-XX:+UseSerialGC ${tests.start} ${tests.machine} ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early}</argLine>
     <!-- Surefire leaves out the tests with this tag, except in the profile full. -->
     <excludedGroups>slow</excludedGroups>
     <akka.version>2.8.5</akka.version>
@@ -454,6 +458,12 @@
           <systemPropertyVariables>
             <countersign.traces>true</countersign.traces>
             <countersign.external>${countersign.external}</countersign.external>
+            <!-- Else each answer of a mock server waits 40 ms for a delayed TCP acknowledgement. -->
+            <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
+            <!-- The key stores that tests write need no stretched passphrase. -->
+            <keystore.pkcs12.keyPbeIterationCount>10</keystore.pkcs12.keyPbeIterationCount>
+            <keystore.pkcs12.certPbeIterationCount>10</keystore.pkcs12.certPbeIterationCount>
+            <keystore.pkcs12.macIterationCount>10</keystore.pkcs12.macIterationCount>
             <!-- Akka's default of 3 s lets a slow machine fail a correct test. -->
             <akka.actor.testkit.typed.single-expect-default>60s</akka.actor.testkit.typed.single-expect-default>
             <akka.actor.testkit.typed.default-timeout>60s</akka.actor.testkit.typed.default-timeout>

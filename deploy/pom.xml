@@ -13,8 +13,8 @@
   <description>The main class, the packages, and the tests that span modules</description>
 
   <properties>
-    <!-- Nothing is built beside this module: its tests have both cores, and some wait for processes. -->
-    <forkCount>3</forkCount>
+    <!-- Nothing is built beside this module: its tests have both cores. -->
+    <forkCount>2</forkCount>
   </properties>
   <dependencies>
     <dependency>

@@ -14,8 +14,8 @@
   <description>The simulator, fault-injection drills and benchmarks. Never on the class path of a node</description>
 
   <properties>
-    <!-- Nothing is built beside this module: its tests have both cores, and some wait for processes. -->
-    <forkCount>3</forkCount>
+    <!-- Nothing is built beside this module: its tests have both cores. -->
+    <forkCount>2</forkCount>
   </properties>
   <dependencies>
     <dependency>
@@ -43,7 +43,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- Simulated nodes are broken on purpose, and say so all the time. -->
-          <argLine>-XX:+UseSerialGC ${tests.machine} ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early} -Dcountersign.log=OFF</argLine>
+          <argLine>-XX:+UseSerialGC ${tests.start} ${tests.machine} ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early} -Dcountersign.log=OFF</argLine>
         </configuration>
       </plugin>
     </plugins>

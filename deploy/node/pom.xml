@@ -15,7 +15,7 @@
 
   <properties>
     <!-- Nothing is built beside this module: its tests have both cores, and many wait for a cluster. -->
-    <forkCount>4</forkCount>
+    <forkCount>3</forkCount>
   </properties>
   <dependencies>
     <dependency>
