@@ -21,7 +21,7 @@ class LocalChangesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
   private static final Duration DAY = Duration.ofDays(1);
 
-  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final TestRing made = TestRing.shared(2, 3, 2, 2);
   private final ChangeSamples samples = new ChangeSamples(made);
   private final Path folder;
 

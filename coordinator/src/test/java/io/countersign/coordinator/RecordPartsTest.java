@@ -28,7 +28,7 @@ class RecordPartsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int TIGHT = 6 * 1024;
 
-  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final TestRing made = TestRing.shared(2, 3, 2, 2);
   private final Ring ring = made.ring();
 
   @Test

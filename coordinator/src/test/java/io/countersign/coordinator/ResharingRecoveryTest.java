@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ResharingRecoveryTest {
   @Test
   void theRecordThatDevicesSignedIsFinishedAfterACrash(@TempDir Path folder) {
-    TestRing made = TestRing.of(2, 3, 2, 2);
+    TestRing made = TestRing.shared(2, 3, 2, 2);
     new TestPeople(made).take(made.ring(), RingChange.of(made.ring()).refresh(TestRing.MAIN));
     List<WireMessage> sent = new CopyOnWriteArrayList<>();
     CompletableFuture<Void> promised = new CompletableFuture<>();

@@ -240,7 +240,7 @@ class SharedDatabaseTest {
 
   @Test
   void theNextLifeHasTheCaDatabaseAndTheFormerCannotWriteToIt() throws Exception {
-    TestRing made = TestRing.of(2, 3, 2, 2);
+    TestRing made = TestRing.shared(2, 3, 2, 2);
     TestPurposes.revise(made, made.ring(), false, "x509", "crl");
     Ring.KeySet key = made.ring().key(TestRing.MAIN).orElseThrow();
     Database first = postgres.database();

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SignedRecordTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
 
-  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final TestRing made = TestRing.shared(2, 3, 2, 2);
   private final Ring ring = made.ring();
   private final MemoryRecords records = new MemoryRecords();
 

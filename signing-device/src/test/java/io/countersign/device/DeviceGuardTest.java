@@ -324,6 +324,8 @@ class DeviceGuardTest {
 
   private void await(Runnable assertion) {
     probe.awaitAssert(
+        probe.getRemainingOrDefault(),
+        Duration.ofMillis(5),
         () -> {
           assertion.run();
           return null;

@@ -64,7 +64,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs real participants against honest and hostile coordinators, and crashes them. */
 class ParticipantTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String ONE = "device-1";
   private static final String TWO = "device-2";
   private static final String THREE = "device-3";

@@ -32,7 +32,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RecordVoteTest {
-  private static final TestRing MADE = TestRing.of(2, 4);
+  private static final TestRing MADE = TestRing.shared(2, 4);
   private static final List<String> DEVICES =
       List.of("device-1", "device-2", "device-3", "device-4");
 

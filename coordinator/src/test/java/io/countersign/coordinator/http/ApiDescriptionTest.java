@@ -57,7 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the served OpenAPI document against the API's behaviour. */
 class ApiDescriptionTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A manifest.".getBytes(StandardCharsets.UTF_8);
   private static final String TOKEN = "countersign_" + "t".repeat(43);
   private static final String ADA = "agent-1-1";

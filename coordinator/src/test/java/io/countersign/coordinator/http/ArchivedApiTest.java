@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a requester's calls about a request that has moved to an archive. */
 class ArchivedApiTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
   private static final byte[] DOCUMENT = {1, 2, 3};
 
   private static final Duration MONTH = Duration.ofDays(31);

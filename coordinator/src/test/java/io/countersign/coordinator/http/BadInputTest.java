@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that bad input gets a clear error and does not affect other clients. */
 class BadInputTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A will.".getBytes(StandardCharsets.UTF_8);
   private static final int TIMEOUT = 60_000;
   private static final byte[] HEALTH =

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the CA database through the API, with a coordinator that really signs. */
 class CaApiTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final String KEY = "/v1/keys/main";
   private static final PublicKey PUBLIC = RING.ring().key(TestRing.MAIN).orElseThrow().publicKey();
   private static final List<WireMessage> SENT = new CopyOnWriteArrayList<>();

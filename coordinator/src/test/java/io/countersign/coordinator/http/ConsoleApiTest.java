@@ -43,7 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a web console uses: sealed calls, long polls of the inbox, and the overview. */
 class ConsoleApiTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
   private static final Ring RING = MADE.ring();
   private static final TestPeople PEOPLE = new TestPeople(MADE);
   private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");

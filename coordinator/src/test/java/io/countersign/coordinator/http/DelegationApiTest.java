@@ -33,7 +33,7 @@ class DelegationApiTest {
   private static final String DELEGATIONS = "/v1/inbox/delegations";
   private static final byte[] DOCUMENT = {1, 2, 3};
 
-  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final TestRing made = TestRing.shared(2, 3, 2, 2);
   private final Ring ring = made.ring();
   private final TestPeople people = new TestPeople(made);
   private final TestDelegation delegation = new TestDelegation(people, ring);

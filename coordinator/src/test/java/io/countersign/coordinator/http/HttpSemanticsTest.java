@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * 9112).
  */
 class HttpSemanticsTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A lease.".getBytes(StandardCharsets.UTF_8);
   private static final String CHUNKED =
       "POST /v1/requests HTTP/1.1\r\nContent-Type: application/json\r\nTransfer-Encoding: chunked";

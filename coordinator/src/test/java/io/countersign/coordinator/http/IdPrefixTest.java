@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the lookup of requests by id prefix. */
 class IdPrefixTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A release.".getBytes(StandardCharsets.UTF_8);
   private static final String ADA = "agent-1-1";
   private static final String BORIS = "agent-1-2";

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class JobApiTest {
   private static final byte[] DOCUMENT = "Release 2.4".getBytes(StandardCharsets.UTF_8);
   private static final String SUBMIT = "/v1/requests";
-  private final TestRing made = TestRing.of(2, 3, 2, 2).copy();
+  private final TestRing made = TestRing.shared(2, 3, 2, 2);
   private Duration ahead = Duration.ZERO;
 
   private HttpResponse<String> call(ApiFixture api, MockIssuer.Job job, String target, String body)

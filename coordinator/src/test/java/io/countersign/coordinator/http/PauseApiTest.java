@@ -34,7 +34,7 @@ class PauseApiTest {
   private static final String RESUME = PAUSES + "/resume";
   private static final byte[] DOCUMENT = {1, 2, 3};
 
-  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final TestRing made = TestRing.shared(2, 3, 2, 2);
   private final Ring ring = made.ring();
   private final TestPeople people = new TestPeople(made);
   private final TestPauses pauses = new TestPauses(people, ring, Instant.now());

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the API as people use it: with a card and no certificate. The main key has a veto. */
 class PeopleApiTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
   private static final Ring RING = MADE.ring();
   private static final TestPeople PEOPLE = new TestPeople(MADE);
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class SubjectApiTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final FileSubject FILE =
       new FileSubject("app.tar", 7, "ab12".repeat(16), "sshsig", Map.of());
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a client with an access token can and cannot do. */
 class TokenApiTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A bill of lading.".getBytes(StandardCharsets.UTF_8);
 
   private static ApiFixture api;

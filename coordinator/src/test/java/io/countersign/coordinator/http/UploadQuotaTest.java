@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the uploads of callers without a certificate are counted under their own names. */
 class UploadQuotaTest {
-  private final TestRing made = TestRing.of(2, 3, 2, 2).copy();
+  private final TestRing made = TestRing.shared(2, 3, 2, 2);
   private final TestPeople people = new TestPeople(made);
   private final ApiFixture api;
 

@@ -307,7 +307,7 @@ class DatabaseSetupTest {
 
   @Test
   void aRecordThatIsSignedAgainAfterAFailoverIsNoFork() throws Exception {
-    Ed25519Ring made = new Ed25519Ring(TestRing.of(2, 3));
+    Ed25519Ring made = new Ed25519Ring(TestRing.shared(2, 3));
     Ring ring = Ed25519Ring.open(made.first(5));
     Jws.Unsigned draft = Ed25519Ring.draft(ring, RingChange.of(ring).revoke(TestRing.VISITOR));
     Jws.Unsigned rival = Ed25519Ring.draft(ring, RingChange.of(ring).revoke("agent-1-1"));

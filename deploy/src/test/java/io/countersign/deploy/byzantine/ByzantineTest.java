@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 /** Runs a few hundred seeds of {@link ByzantineRun}. */
 class ByzantineTest {
   private static final Threshold THRESHOLD = new Threshold(2, 4);
-  private static final Stage STAGE = Stage.small(TestRing.of(2, 4, 3, 2), THRESHOLD);
+  private static final Stage STAGE = Stage.small(TestRing.shared(2, 4, 3, 2), THRESHOLD);
   private static final int SEEDS = 200;
 
   @Test

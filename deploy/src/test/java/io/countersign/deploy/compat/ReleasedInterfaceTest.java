@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The commands, options, exit codes, routes and JSON fields of every release all still exist. */
 class ReleasedInterfaceTest {
   private static final String REQUIRES = " requires ";
+  private static final Set<String> CURRENT = CommandList.lines();
 
   /** Keys of the OpenAPI document that hold prose, or a list of values that may grow. */
   private static final Set<String> FREE =
@@ -29,11 +30,10 @@ class ReleasedInterfaceTest {
   @ParameterizedTest
   @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"})
   void everyCommandAndOptionStillExists(String release) throws IOException {
-    Set<String> current = CommandList.lines();
 
     assertThat(releasedCommands(release))
         .contains("countersign sign --key VALUE")
-        .filteredOn(line -> !line.contains(REQUIRES) && !current.contains(line))
+        .filteredOn(line -> !line.contains(REQUIRES) && !CURRENT.contains(line))
         .as("gone")
         .isEmpty();
   }
@@ -43,7 +43,7 @@ class ReleasedInterfaceTest {
   void noReleasedCommandRequiresANewOption(String release) throws IOException {
     List<String> released = releasedCommands(release);
 
-    assertThat(CommandList.lines())
+    assertThat(CURRENT)
         .filteredOn(line -> line.contains(REQUIRES))
         .filteredOn(line -> released.contains(line.substring(0, line.indexOf(REQUIRES))))
         .isSubsetOf(released);

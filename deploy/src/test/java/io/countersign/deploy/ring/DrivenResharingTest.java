@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Test;
 class DrivenResharingTest {
   private static final String KEY = "imported";
 
-  private final TestRing made = TestRing.of(2, 3);
+  private final TestRing made = TestRing.shared(2, 3);
   private final TestPeople admin = new TestPeople(made);
   private final Ring ring = made.ring();
   private final Map<String, Device> devices = new TreeMap<>();

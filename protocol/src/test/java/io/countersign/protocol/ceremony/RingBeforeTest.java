@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * Tests that a plan's excerpt of an existing ring must match the devices' own configuration record.
  */
 class RingBeforeTest {
-  private static final Ring RING = TestRing.of(2, 3).ring();
+  private static final Ring RING = TestRing.shared(2, 3).ring();
   private static final RingRecord RECORD = RING.record();
 
   private final RingBefore told =

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a version 1 record with a new admin key may change the rights to that key alone. */
 class AdminKeySuccessionTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String AGENT = "agent-1-3";
   private static final FurtherKey SUCCESSOR = FurtherKey.of(MADE.ring(), SWA, Purposes.ADMIN);
 

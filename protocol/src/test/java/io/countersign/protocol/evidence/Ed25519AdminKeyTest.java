@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class Ed25519AdminKeyTest {
-  private static final TestRing RSA = TestRing.of(2, 3);
+  private static final TestRing RSA = TestRing.shared(2, 3);
 
   private final Ed25519Ring made = new Ed25519Ring(RSA);
   private final Ring ring = Ed25519Ring.open(made.first(5));

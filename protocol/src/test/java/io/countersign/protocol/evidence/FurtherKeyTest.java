@@ -110,7 +110,7 @@ class FurtherKeyTest {
 
   @Test
   void nobodyGetsOrLosesARightToAKeyThatWasThere() {
-    TestRing three = TestRing.of(2, 2, 3, 2);
+    TestRing three = TestRing.shared(2, 2, 3, 2);
     Ring owned = three.freshRing();
     FurtherKey key = FurtherKey.of(owned, "release", "document");
     List<String> people = List.of("agent-1-1", "agent-1-2", "agent-2-1", "agent-2-2");

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class InterimCoordinatorTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private final Ring ring = Ring.pinned(MADE.text(), MADE.ring().genesis());
 
   private static RingRecord.PartyEntry entry(String name, Role role) {

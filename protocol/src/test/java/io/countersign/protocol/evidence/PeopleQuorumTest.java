@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Whose approvals count in a ring of three people who serve every device. */
 class PeopleQuorumTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String DEVICE = "device-2";
 
   private final TestPeople people = new TestPeople(MADE);

@@ -56,7 +56,7 @@ class ReshareOrderRulesTest extends PeopleRingFixture {
 
   @Test
   void aRevokedDeviceDoesNotCatchUp() {
-    TestRing made = TestRing.of(2, 4, 2, 2);
+    TestRing made = TestRing.shared(2, 4, 2, 2);
     Ring four = made.freshRing();
     TestPeople admin = new TestPeople(made);
     TestResharing runs = new TestResharing(made);

@@ -66,7 +66,7 @@ class ResharingRulesTest extends PeopleRingFixture {
 
   @Test
   void aCoordinatorCannotUseUpTheEpochNumbers() {
-    TestRing made = TestRing.of(2, 4, 2, 2);
+    TestRing made = TestRing.shared(2, 4, 2, 2);
     Ring four = made.freshRing();
     TestResharing runs = new TestResharing(made);
     new TestPeople(made).take(four, RingChange.of(four).refresh(MAIN));

@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SoftwareRulesTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final Software.Build OLD = Software.Build.running("a".repeat(64));
   private static final Software.Build NEW =
       new Software.Build("b".repeat(64), "1.0", "c".repeat(64), 7);

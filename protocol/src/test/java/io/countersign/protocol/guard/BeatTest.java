@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * stranger.
  */
 class BeatTest {
-  private static final TestRing RING = TestRing.of(2, 3);
+  private static final TestRing RING = TestRing.shared(2, 3);
   private static final Ring.Party SOURCE = RING.ring().party("coordinator-1").orElseThrow();
   private static final Ring.Party STRANGER = RING.ring().party("agents-1").orElseThrow();
   private static final Octets SOFTWARE = Octets.of(new byte[32]).sha256();

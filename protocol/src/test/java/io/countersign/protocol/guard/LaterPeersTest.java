@@ -20,7 +20,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class LaterPeersTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String DEVICE = "device-1";
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests who may switch a device at a satellite, and the rejection of old orders. */
 class SatelliteBookTest {
-  private static final TestRing TEST_RING = TestRing.of(2, 3);
+  private static final TestRing TEST_RING = TestRing.shared(2, 3);
   private static final Ring RING = TEST_RING.ring();
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
   private static final String ADA = "agent-1-1";

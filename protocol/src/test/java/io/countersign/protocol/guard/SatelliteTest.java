@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * as satellites.
  */
 class SatelliteTest {
-  private static final TestRing RING = TestRing.of(2, 3);
+  private static final TestRing RING = TestRing.shared(2, 3);
   private static final Ring.Party SAT = RING.ring().party("agents-1").orElseThrow();
   private static final Ring.Party OTHER = RING.ring().party("agents-2").orElseThrow();
   private static final Ring.Party DEVICE = RING.ring().party("device-1").orElseThrow();

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LogArchiveTest {
   private static final Clock CLOCK = Clock.systemUTC();
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final Ring.Party NODE = MADE.ring().party("device-1").orElseThrow();
   private static final LogOwner OWNER =
       new LogOwner(

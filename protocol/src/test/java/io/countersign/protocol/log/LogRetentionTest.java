@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 class LogRetentionTest {
   private static final Instant START = Instant.parse("2027-01-01T00:00:00Z");
   private static final Duration WEEK = Duration.ofDays(7);
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final Ring.Party NODE = MADE.ring().party("device-1").orElseThrow();
   private static final LogOwner OWNER =
       new LogOwner(

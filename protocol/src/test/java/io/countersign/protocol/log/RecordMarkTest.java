@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the check of a node's configuration records against its log (I3). */
 class RecordMarkTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
 
   private final Ring ring = RING.freshRing();
   private final TestNode node = TestNode.quickCobalt();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /** Tests combining a signature from an evidence file alone. */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class CombineTest {
-  private static final TestRing RING = TestRing.of(3, 4, 2, 2);
+  private static final TestRing RING = TestRing.shared(3, 4, 2, 2);
   private static final byte[] DOCUMENT = "A charter party.".getBytes(StandardCharsets.UTF_8);
   private static final Instant AT = Instant.now();
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that each altered, missing, duplicated or transplanted item fails its own check. */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class EvidenceCheckTest {
-  private static final TestRing RING = TestRing.of(2, 3, 3, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 3, 2);
   private static final byte[] DOCUMENT = "A charter party.".getBytes(StandardCharsets.UTF_8);
   private static final Instant AT = Instant.now();
   private static final SignedRequest REQUEST = request("parallel");

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** The form of batches and grants, what fits them, and the evidence of a use. */
 class MandateTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 3, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 3, 2);
   private static final Instant AT = Instant.parse("2026-11-21T12:00:00Z");
   private static final TestMandates MAKE = new TestMandates(MADE, AT);
   private static final Mandate BATCH = MAKE.batch("a", "b");

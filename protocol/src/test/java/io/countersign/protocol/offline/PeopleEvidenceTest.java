@@ -42,7 +42,7 @@ import org.junit.jupiter.api.Test;
 /** Evidence from a ring of people is judged by the configuration that was current at signing. */
 @SuppressWarnings("TimeInStaticInitializer") // The test ring is dated by the real clock.
 class PeopleEvidenceTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final List<String> SIGNERS = List.of("device-1", "device-2");
   private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
   private static final Instant AT = Instant.now();

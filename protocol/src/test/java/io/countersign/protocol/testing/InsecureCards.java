@@ -1,5 +1,7 @@
 package io.countersign.protocol.testing;
 
+import io.countersign.protocol.engine.FastProvider;
+import io.countersign.protocol.evidence.Jws;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -8,11 +10,15 @@ import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
+import java.security.PrivateKey;
+import java.security.Provider;
 import java.security.SecureRandom;
+import java.security.Signature;
 import java.security.spec.RSAPrivateCrtKeySpec;
 import java.security.spec.RSAPublicKeySpec;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -58,7 +64,26 @@ public final class InsecureCards {
     return prime.mod(E).equals(BigInteger.ONE) ? prime() : prime;
   }
 
-  private static KeyPair key(BigInteger p, BigInteger q) {
+  /** Returns an RS256 signer, which uses native code where there is some. */
+  static Jws.Signer signer(PrivateKey key) {
+    return octets -> {
+      try {
+        Optional<Provider> fast = FastProvider.forVerification();
+        Signature rs256 =
+            fast.isPresent()
+                ? Signature.getInstance("SHA256withRSA", fast.get())
+                : Signature.getInstance("SHA256withRSA");
+        rs256.initSign(key);
+        rs256.update(octets);
+        return rs256.sign();
+      } catch (GeneralSecurityException e) {
+        throw new IllegalStateException("every JDK has RSA", e);
+      }
+    };
+  }
+
+  /** Returns the RSA key of two primes. */
+  static KeyPair key(BigInteger p, BigInteger q) {
     BigInteger p1 = p.subtract(BigInteger.ONE);
     BigInteger q1 = q.subtract(BigInteger.ONE);
     BigInteger n = p.multiply(q);

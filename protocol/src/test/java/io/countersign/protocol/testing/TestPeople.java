@@ -17,9 +17,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.wire.Wire;
-import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.Signature;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -145,17 +143,7 @@ public final class TestPeople {
 
   /** Returns a signer with a person's latest card. */
   public Jws.Signer signer(String name) {
-    KeyPair card = card(name);
-    return bytes -> {
-      try {
-        Signature rs256 = Signature.getInstance("SHA256withRSA");
-        rs256.initSign(card.getPrivate());
-        rs256.update(bytes);
-        return rs256.sign();
-      } catch (GeneralSecurityException e) {
-        throw new IllegalStateException("every JDK has RSA", e);
-      }
-    };
+    return InsecureCards.signer(card(name).getPrivate());
   }
 
   /**

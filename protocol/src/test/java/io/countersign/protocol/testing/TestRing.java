@@ -22,7 +22,6 @@ import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Dealer;
 import io.countersign.protocol.thresholdrsa.Dealing;
 import io.countersign.protocol.thresholdrsa.Family;
-import io.countersign.protocol.thresholdrsa.FirstSignature;
 import io.countersign.protocol.thresholdrsa.InsecureTestPrimes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.PublicRecord;
@@ -38,8 +37,8 @@ import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyStore;
 import java.security.MessageDigest;
+import java.security.PrivateKey;
 import java.security.SecureRandom;
-import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
@@ -52,6 +51,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 
@@ -77,6 +77,15 @@ public final class TestRing {
 
   /** A second requester, who asks for nothing. */
   public static final String VISITOR = "visitor";
+
+  private static final Map<List<Integer>, TestRing> SHARED = new ConcurrentHashMap<>();
+
+  /** The whole admin key, which gives the same signatures as its shares in much less time. */
+  private static final PrivateKey ADMIN_KEY =
+      InsecureCards.key(
+              InsecureTestPrimes.factor(InsecureTestPrimes.first()),
+              InsecureTestPrimes.otherFactor(InsecureTestPrimes.first()))
+          .getPrivate();
 
   private final Ring ring;
 
@@ -107,6 +116,22 @@ public final class TestRing {
     this.cards = cards;
     this.dealings = dealings;
     this.certificates = certificates;
+  }
+
+  /** Like {@link #shared(int, int, int, int)}, with three agents a device, two of them needed. */
+  public static TestRing shared(int t, int n) {
+    return shared(t, n, 3, 2);
+  }
+
+  /**
+   * Returns a {@link #copy} of a ring that is dealt once in this JVM. Callers must not close its
+   * keys. A test that needs a second, different ring makes it with {@link #of}.
+   */
+  public static TestRing shared(int t, int n, int cardsPerDevice, int quorum) {
+    return SHARED
+        .computeIfAbsent(
+            List.of(t, n, cardsPerDevice, quorum), shape -> of(t, n, cardsPerDevice, quorum))
+        .copy();
   }
 
   /** A t-of-n ring with three agents a device, two of them needed. */
@@ -235,20 +260,14 @@ public final class TestRing {
     inForce.take(inForce.next(next(inForce, change)));
   }
 
-  /** RS256 under the swa key, with its dealt shares. */
+  /** RS256 under the swa key. */
   Jws.Signer swaSigner() {
-    return signer(dealing(RingRecord.SWA));
+    return InsecureCards.signer(ADMIN_KEY);
   }
 
   /** A certificate of a key that no record pins. */
   public static X509Certificate freshCertificate(String party) {
     return (X509Certificate) TestCertificates.selfSigned(party).certificate();
-  }
-
-  private static Jws.Signer signer(Dealing swa) {
-    FirstSignature first = new FirstSignature(swa, Engines.best(), new SecureRandom());
-    return octets ->
-        first.sign(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, octets).octets().toByteArray();
   }
 
   /** The ring's record, number 0, as every node reads it. */
@@ -325,8 +344,7 @@ public final class TestRing {
 
   /** RS256 under an agent's card. */
   public Jws.Signer cardSigner(String agent) {
-    KeyPair card = card(agent);
-    return octets -> rs256(card.getPrivate(), octets);
+    return InsecureCards.signer(card(agent).getPrivate());
   }
 
   /**
@@ -417,17 +435,6 @@ public final class TestRing {
     }
   }
 
-  private static byte[] rs256(java.security.PrivateKey key, byte[] octets) {
-    try {
-      Signature signature = Signature.getInstance("SHA256withRSA");
-      signature.initSign(key);
-      signature.update(octets);
-      return signature.sign();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException(e);
-    }
-  }
-
   /** Builds the record the way the launcher does, with fixed primes. */
   private static final class Builder {
     private final SecureRandom random = new SecureRandom();
@@ -486,7 +493,7 @@ public final class TestRing {
       Dealing swaDealing = deal(RingRecord.SWA, InsecureTestPrimes.first(), parallel);
       deal(MAIN, InsecureTestPrimes.second(), families);
       RSAPublicKey swaPublic = publicKey(swaDealing);
-      Jws.Signer swa = signer(swaDealing);
+      Jws.Signer swa = InsecureCards.signer(ADMIN_KEY);
       List<RingRecord.KeyEntry> keys =
           List.of(
               key(RingRecord.SWA, "admin", parallel, Ring.serial(swaPublic), swa),

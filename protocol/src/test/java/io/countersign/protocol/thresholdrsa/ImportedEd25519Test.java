@@ -71,7 +71,7 @@ class ImportedEd25519Test {
 
   @Test
   void onlyRecordsOfVersion6ListItAndARevisionKeepsItsId() {
-    TestRing made = TestRing.of(2, 3);
+    TestRing made = TestRing.shared(2, 3);
     TestPeople people = new TestPeople(made);
     Ring ring = made.freshRing();
     people.take(ring, people.handOver(ring, "ada", "bo"));

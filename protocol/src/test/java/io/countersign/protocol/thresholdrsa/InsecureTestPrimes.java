@@ -61,6 +61,11 @@ public final class InsecureTestPrimes {
     return primes.p();
   }
 
+  /** Exposes the prime that {@link #factor} does not. */
+  public static BigInteger otherFactor(SafePrimes primes) {
+    return primes.q();
+  }
+
   private static BigInteger number(String hex) {
     return new BigInteger(hex, 16);
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests signing and recording log checkpoints, which expose truncated or forked logs (I7). */
 class HeadWitnessTest {
-  private static final TestRing RING = TestRing.of(2, 2, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 2, 2, 2);
   private static final Duration PERIOD = Duration.ofMinutes(10);
   private static final String A = "aa".repeat(32);
   private static final String B = "bb".repeat(32);

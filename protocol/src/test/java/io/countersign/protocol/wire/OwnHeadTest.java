@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a node restored from an old copy detects the rollback (I6, I7). */
 class OwnHeadTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final Ring.Party SELF = RING.ring().party("device-1").orElseThrow();
   private static final String HASH = "ab".repeat(32);
   private static final LogHead OWN = new LogHead(7, HASH);

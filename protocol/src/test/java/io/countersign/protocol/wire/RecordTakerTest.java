@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Some steps are left unfinished on purpose.
 class RecordTakerTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
 
   private final Ring ring = RING.freshRing();
   private final Queue<Runnable> disk = new ArrayDeque<>();

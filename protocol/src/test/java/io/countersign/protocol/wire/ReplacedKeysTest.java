@@ -21,7 +21,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ReplacedKeysTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String NODE = "agents-1";
   private static final WireMessage MESSAGE = new DeviceProtocol.NextRecord("text");
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");

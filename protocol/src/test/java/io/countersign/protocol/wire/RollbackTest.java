@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A log that has lost entries halts its node until an operator accepts that (I7, I9). */
 class RollbackTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final Ring.Party SELF = RING.ring().party("device-1").orElseThrow();
   private static final LogOwner OWNER =
       new LogOwner(

@@ -51,7 +51,7 @@ class SessionVectorTest {
           + "000001a1fdfb30608e3de48828848ec16306ecfe3fece9321089d4e40c7a829d11174e286da861c2"
           + "7e88368519eb72b0beab277860";
 
-  private final TestRing testRing = TestRing.of(2, 2, 2, 2);
+  private final TestRing testRing = TestRing.shared(2, 2, 2, 2);
 
   @Test
   void theOctetsAreFrozenAndTheFormulasOpenThem() throws Exception {

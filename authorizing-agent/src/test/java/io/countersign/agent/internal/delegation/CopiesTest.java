@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class CopiesTest {
   @Test
   void onlyTheRightKeyUsesUpAQuestion() {
-    Ring ring = TestRing.of(2, 3).freshRing();
+    Ring ring = TestRing.shared(2, 3).freshRing();
     Copies copies = new Copies("agents-1");
     Octets context = DelegationCalls.context(ring, "agents-1", DelegationCalls.copyId("desk", ""));
     byte[] kek = Octets.EMPTY.sha256().toByteArray();

@@ -76,7 +76,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests P1 to P7 and the faults, with the real card against the real service. */
 class HeldKeyTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 3, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 3, 2);
   private static final PinHash CHEAP = new PinHash(64, 1, 1, Octets.of(new byte[16]));
   private static final String PIN = "135790";
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class UpgradeFindingsTest {
   @Test
   void advisesARingOnSeveralMachinesUntilItIsUpgraded() {
-    TestRing made = TestRing.of(2, 3);
+    TestRing made = TestRing.shared(2, 3);
     TestPeople people = new TestPeople(made);
     Ring ring = made.freshRing();
     TestPurposes.revise(made, ring, false, "x509", "crl");

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Compares a database with a device whose answers the test sets. */
 class CrlComparisonTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final Ring.KeySet KEY = RING.ring().key(TestRing.MAIN).orElseThrow();
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");
   private static final Octets OTHER = Octets.of(new byte[32]);

@@ -34,7 +34,7 @@ class OpenPgpStoreTest {
   private static final String USER = TestRing.VISITOR;
   private static final Instant END = Instant.parse("2030-01-31T00:00:00Z");
 
-  private final TestRing made = TestRing.of(2, 3);
+  private final TestRing made = TestRing.shared(2, 3);
   private final Ring ring = made.freshRing();
   private final List<String> logged = new ArrayList<>();
   private OpenPgpStore store;

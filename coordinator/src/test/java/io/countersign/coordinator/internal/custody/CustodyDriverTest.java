@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the driver on a 2-of-4 ring, whose commits need three acknowledgements. */
 class CustodyDriverTest {
   private static final List<String> ALL = List.of("device-1", "device-2", "device-3", "device-4");
-  private static final TestRing MADE = TestRing.of(2, 4, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 4, 2, 2);
 
   private final CustodyBench bench = new CustodyBench(MADE);
 

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 /** Tests of who may sign a request with a card, and of what happens when that right ends. */
 class CardRequestTest {
   private static final byte[] DOCUMENT = {1, 2, 3};
-  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final TestRing made = TestRing.shared(2, 3, 2, 2);
   private final Ring ring = made.ring();
   private final TestPeople people = new TestPeople(made);
   private final TestDelegation delegation = new TestDelegation(people, ring);

@@ -20,7 +20,7 @@ class ResolvedRequestTest {
    */
   @Test
   void aRecordThatAFormerSwaKeySignedStaysItsOwn() {
-    TestRing made = TestRing.of(2, 3, 2, 2);
+    TestRing made = TestRing.shared(2, 3, 2, 2);
     Ring ring = made.freshRing();
     Instant now = Instant.now();
     Ring.KeySet former = ring.swa();

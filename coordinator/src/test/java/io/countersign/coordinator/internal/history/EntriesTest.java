@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EntriesTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final Instant AT = Instant.parse("2026-11-21T12:00:00Z");
   private static final TestMandates MAKE = new TestMandates(MADE, AT);
 

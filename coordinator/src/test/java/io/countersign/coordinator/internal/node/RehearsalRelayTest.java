@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RehearsalRelayTest {
-  private final Ring ring = TestRing.of(2, 3).ring();
+  private final Ring ring = TestRing.shared(2, 3).ring();
   private final String device = ring.swa().device(1).name();
   private final List<SecureChannel.Message> sent = new ArrayList<>();
   private Instant now = Instant.EPOCH;

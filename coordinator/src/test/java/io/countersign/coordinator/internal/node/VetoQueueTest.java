@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class VetoQueueTest {
   @Test
   void resendsUntilADeviceAnswersOrTheRequestExpires() {
-    TestRing made = TestRing.of(2, 3, 2, 2);
+    TestRing made = TestRing.shared(2, 3, 2, 2);
     Ring ring = made.ring();
     TestPeople people = new TestPeople(made);
     var key = new AccessPolicy.Key(TestRing.MAIN, Map.of(), false, true, false, false);

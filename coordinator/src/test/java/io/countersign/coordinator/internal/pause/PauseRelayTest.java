@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * Tests that the coordinator and the devices agree again after either has lost or missed something.
  */
 class PauseRelayTest {
-  private final TestRing made = TestRing.of(2, 3, 2, 2);
+  private final TestRing made = TestRing.shared(2, 3, 2, 2);
   private final Ring ring = made.ring();
   private final TestPeople people = new TestPeople(made);
   private final TestPauses pauses = new TestPauses(people, ring, Instant.now());

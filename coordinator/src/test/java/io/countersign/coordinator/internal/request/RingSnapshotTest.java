@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a step sees one configuration, even if the ring changes while the step runs. */
 class RingSnapshotTest {
-  private final TestRing ring = TestRing.of(2, 3, 2, 2);
+  private final TestRing ring = TestRing.shared(2, 3, 2, 2);
   private final RequestBench bench = new RequestBench(ring);
 
   @Test

@@ -57,7 +57,7 @@ class RequestPollerTest {
   @Test
   void aLongHoldDoesNotShortenTheTimeForARestart() throws InterruptedException {
     Restarting api = new Restarting();
-    SignedRequest request = TestRing.of(2, 3, 2, 2).adminRequest(new byte[] {1}, Instant.now());
+    SignedRequest request = TestRing.shared(2, 3, 2, 2).adminRequest(new byte[] {1}, Instant.now());
     RequestPoller<String> poller =
         new RequestPoller<>(api, api.withZone(ZoneOffset.UTC), seen -> {});
 

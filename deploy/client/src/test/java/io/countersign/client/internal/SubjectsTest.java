@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class SubjectsTest {
   @Test
   void noCallerCanGiveASubjectToARingThatTakesNone(@TempDir Path folder) throws IOException {
-    TestRing made = TestRing.of(2, 3);
+    TestRing made = TestRing.shared(2, 3);
     var requests =
         new PendingRequests(
             folder,

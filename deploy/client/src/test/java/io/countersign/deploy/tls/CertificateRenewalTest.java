@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Certificates that are reissued for the same key, and new keys with and without proof. */
 class CertificateRenewalTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
   private static final Instant NOW = Instant.ofEpochSecond(MADE.ring().record().issued());
   private static final Instant UNTIL = NOW.plus(Duration.ofDays(825));
   private static final String DEVICE = "device-1";

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which certificates are trusted for which party and direction. */
 class PinnedTrustTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final String TYPE = "UNKNOWN";
   private static final String DEVICE = "device-1";
 

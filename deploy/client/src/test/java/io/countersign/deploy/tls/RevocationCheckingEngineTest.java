@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * only the server, device-1, needs to learn of the record.
  */
 class RevocationCheckingEngineTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final String CALLER = "device-2";
   private static final URI ADDRESS =
       URI.create("tls://" + RING.ring().party("device-1").orElseThrow().address());

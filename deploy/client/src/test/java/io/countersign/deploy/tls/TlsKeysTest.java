@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which key a party presents before and after a renewal. */
 class TlsKeysTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final String DEVICE = "device-1";
   private static final X509Certificate FIRST = RING.ring().party(DEVICE).orElseThrow().tls();
 

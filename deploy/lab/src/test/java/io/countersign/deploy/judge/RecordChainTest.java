@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RecordChainTest {
   @Test
   void readsARecordThatConsentsFollow(@TempDir Path folder) throws IOException {
-    TestRing made = TestRing.of(2, 3);
+    TestRing made = TestRing.shared(2, 3);
     Ring ring = made.freshRing();
     Files.writeString(folder.resolve("ring.jws"), made.text());
     Path records = Files.createDirectory(folder.resolve("records"));

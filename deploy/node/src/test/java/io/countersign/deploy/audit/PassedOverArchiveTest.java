@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Witnessed heads against a log whose archive is not read, as a service's. */
 class PassedOverArchiveTest {
-  private static final TestRing RING = TestRing.of(2, 2, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 2, 2, 2);
   private static final Ring.Party NODE = RING.ring().party("device-1").orElseThrow();
   private static final LogOwner OWNER = LogOwners.of(NODE.name(), RING.identity(NODE.name()));
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** I6 at the client's end: one wish is one request until its result is where it belongs. */
 @SuppressWarnings("deprecation") // Released API, which must keep working.
 class RequestsTest {
-  private static final TestRing RING = TestRing.of(2, 2, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 2, 2, 2);
   private static final SignatureAlgorithm ALGORITHM = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
 
   @TempDir private Path folder = Path.of("");

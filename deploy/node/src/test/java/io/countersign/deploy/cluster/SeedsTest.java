@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SeedsTest {
-  private static final Ring RING = TestRing.of(2, 3, 2, 2).ring();
+  private static final Ring RING = TestRing.shared(2, 3, 2, 2).ring();
 
   @Test
   void theCompanionsOfANodeAreAllOthersButCoordinatorsFromTheNextOneOn() {

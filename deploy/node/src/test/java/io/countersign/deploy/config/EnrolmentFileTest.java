@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class EnrolmentFileTest {
-  private final TestPeople people = new TestPeople(TestRing.of(2, 3));
+  private final TestPeople people = new TestPeople(TestRing.shared(2, 3));
   private final EnrolmentFile ada = enrol("ada");
 
   @TempDir Path folder;

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the storage of the configuration records after record 0 on a node's disk. */
 class RecordFolderTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
 
   private final RecordFolder records;
   private final Ring ring = RING.freshRing();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that settings with unknown names are reported with a remedy. */
 class SchedulingNamesTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
 
   @Test
   void namesKeysAndDevicesThatTheRingDoesNotHave() {

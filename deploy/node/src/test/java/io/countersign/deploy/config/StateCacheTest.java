@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Record 1 is damaged once the cache is written, so a load succeeds only if it skips that record.
  */
 class StateCacheTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private final Ring ring = RING.freshRing();
   private final RecordFiles records;
   private final List<String> texts = new ArrayList<>();

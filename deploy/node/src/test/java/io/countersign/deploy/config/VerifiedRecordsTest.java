@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Checks that a process verifies equal copies of a ring's records once, and others in full. */
 @Isolated
 class VerifiedRecordsTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
 
   private final Path folder;
   private final List<String> chain = revoking(TestRing.VISITOR, "agent-1-1");

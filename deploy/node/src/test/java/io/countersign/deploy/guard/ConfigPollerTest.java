@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checks how a node outside the cluster gets records from the other nodes of its machine. */
 class ConfigPollerTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
 
   private final Ring ring = RING.freshRing();
   private final Ring.Next first =

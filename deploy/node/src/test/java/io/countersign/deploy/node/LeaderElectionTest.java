@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two candidates and a database in memory. The test moves the clock and ends each call. */
 class LeaderElectionTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String OPEN = "open";
   private static final Address HERE = new Address("akka", "ring", "host", 1);
   private static final Coordinators OUTSIDE = new Coordinators(false, Set.of(), 3);

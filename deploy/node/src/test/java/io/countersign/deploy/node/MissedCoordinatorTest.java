@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MissedCoordinatorTest {
   @TempDir Path directory;
-  private final TestRing test = TestRing.of(2, 3);
+  private final TestRing test = TestRing.shared(2, 3);
   private Ring ring = test.freshRing();
 
   private RecordFolder records() {

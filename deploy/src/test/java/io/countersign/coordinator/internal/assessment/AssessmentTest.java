@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each situation gives one finding, and each command of its cure parses. */
 class AssessmentTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String MAIN = TestRing.MAIN;
   private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
 

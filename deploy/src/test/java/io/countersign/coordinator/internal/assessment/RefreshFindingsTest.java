@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class RefreshFindingsTest {
   @Test
   void remindsFromTheDueDateUntilARefreshIsOrdered() {
-    TestRing made = TestRing.of(2, 3);
+    TestRing made = TestRing.shared(2, 3);
     TestPeople people = new TestPeople(made);
     Ring ring = made.freshRing();
     people.take(ring, people.handOver(ring, "ada", "bo", "cy"));

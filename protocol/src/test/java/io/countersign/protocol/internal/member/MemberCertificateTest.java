@@ -23,7 +23,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MemberCertificateTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
 
   private final Ring ring = MADE.freshRing();
   private final TestPeople people = new TestPeople(MADE);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests who may pause and resume, and what goes on. */
 class PauseRulesTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
   private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
 
   private final Instant now = Instant.now();

@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReleasePartTest {
-  private static final TestRing RING = TestRing.of(2, 3);
+  private static final TestRing RING = TestRing.shared(2, 3);
   private static final String ID =
       ReleasePart.id(List.of(batch("a", "11", "draft", ""), batch("b", "22", "draft", "")), "");
   private static final SignedRequest FIRST =

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class TrustAnchorTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private final Ring ring = RING.freshRing();
   private final String first = revoke(ring, TestRing.VISITOR);
   private final Ring state = ring.snapshot();

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ProofsTest {
-  private static final TestRing RING = TestRing.of(2, 3);
+  private static final TestRing RING = TestRing.shared(2, 3);
   private static final Octets ONE = Octets.of(new byte[] {1}).sha256();
   private static final Octets TWO = Octets.of(new byte[] {2}).sha256();
 

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 /** A secret is wrapped, requested and opened from sealed partial values, without any node. */
 class SealedPartialsTest {
   private static final String KEY = "vault";
-  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
   private static final Ring RING = MADE.freshRing();
   private static final FurtherKey VAULT = FurtherKey.of(RING, KEY, Purposes.UNWRAP);
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** The checks of a run's header, of a dealing and of a complaint, each on its own. */
 class RunTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
   private static final Ring RING = MADE.freshRing();
   private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
 

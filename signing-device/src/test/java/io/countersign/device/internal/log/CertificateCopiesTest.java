@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CertificateCopiesTest {
-  private static final Ring RING = TestRing.of(2, 3).ring();
+  private static final Ring RING = TestRing.shared(2, 3).ring();
 
   @TempDir private Path folder;
 

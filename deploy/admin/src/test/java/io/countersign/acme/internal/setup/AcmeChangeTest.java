@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AcmeChangeTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final Optional<ServerHost> HOST = Optional.of(new ServerHost("CA.example.org"));
 
   @TempDir private Path home;

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PlacementTest {
   private static final Instant NOW = Instant.parse("2026-01-01T00:00:00Z");
 
-  private final Ring ring = TestRing.of(2, 3).freshRing();
+  private final Ring ring = TestRing.shared(2, 3).freshRing();
 
   private Optional<String> exposed(Map<String, String> expected, String... devices) {
     return new Placement(ring, "uma", List.of(devices)).exposedKey("agents-1", expected);

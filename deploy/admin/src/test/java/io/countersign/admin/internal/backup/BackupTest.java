@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The backup file, the pieces of its key, and the judgement of copies. */
 class BackupTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String DEVICE = "device-1";
 
   @TempDir private Path folder;

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A proof on Ada's empty machine. Ada and Ben are custodians; Ben and Cy lock the main key. */
 class ProofTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String DEVICE = "device-1";
   private static final String PASSPHRASE = "correct horse";
   private static final Holder ADA = new Holder("ada");

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The renewal of an installed node's backup, into a directory that answers as another host. */
 class RenewerTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String NODE = "web";
   private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
   private static final Instant TOMORROW = NOW.plus(Duration.ofDays(1));

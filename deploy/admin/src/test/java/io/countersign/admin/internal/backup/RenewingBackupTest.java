@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The entry, files and receipts of a device's renewing backup across refreshes. */
 class RenewingBackupTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String DEVICE = "device-1";
 
   @TempDir private Path folder;

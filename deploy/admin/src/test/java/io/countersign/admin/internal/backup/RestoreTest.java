@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A restore on a machine that does not know the ring, up to the decryption. */
 class RestoreTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String DEVICE = "device-1";
   private static final CustodianCards NO_CARDS = new CustodianCards(List.of());
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RebuilderChangeTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String KEY = TestRing.MAIN;
   private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
 

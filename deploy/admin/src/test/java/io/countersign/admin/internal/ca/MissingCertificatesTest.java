@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MissingCertificatesTest {
-  private static final TestRing RING = TestRing.of(2, 2, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 2, 2, 2);
   private static final PublicKey KEY =
       RING.ring().key(TestRing.MAIN).orElseThrow().verificationKey();
   private static final Instant NOW = Instant.parse("2030-01-01T00:00:00Z");

@@ -43,7 +43,7 @@ class EnrolmentsTest {
     assertThatThrownBy(
             () ->
                 Cards.requireEnrolled(
-                    TestRing.of(2, 3, 2, 2).freshRing(), location.open("", pin())))
+                    TestRing.shared(2, 3, 2, 2).freshRing(), location.open("", pin())))
         .isInstanceOfSatisfying(
             AdminException.class, e -> assertThat(e.reason()).isEqualTo(Reason.REFUSED));
   }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class ConsentsTest {
   @Test
   void oneRoundNeedsVersion6AndRoomAndAProposerWhoStays() {
-    TestRing made = TestRing.of(2, 3);
+    TestRing made = TestRing.shared(2, 3);
     Ring ring = made.freshRing();
     new TestPeople(made).upgrade(ring, 5);
     assertThat(canAttach(ring, 1, REQUESTER)).isFalse();

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class KeyApproversTest {
-  private final TestRing made = TestRing.of(2, 3);
+  private final TestRing made = TestRing.shared(2, 3);
   private final Ring ring = made.freshRing();
   private final TestPeople people = new TestPeople(made);
 

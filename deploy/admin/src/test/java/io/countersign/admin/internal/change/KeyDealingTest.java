@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each run of the command gets a new {@link KeyDealing}, so only files outlast it. */
 class KeyDealingTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final FurtherKey FERRY = FurtherKey.of(MADE.ring(), "ferry", Purposes.DOCUMENT);
 
   private final Ring ring = MADE.freshRing();

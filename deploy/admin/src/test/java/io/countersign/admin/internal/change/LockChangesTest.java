@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class LockChangesTest {
   private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
 
-  private final TestRing made = TestRing.of(2, 3);
+  private final TestRing made = TestRing.shared(2, 3);
   private final Ring ring = made.freshRing();
   private final TestPeople people = new TestPeople(made);
 

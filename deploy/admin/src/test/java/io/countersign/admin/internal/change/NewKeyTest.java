@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class NewKeyTest {
   @Test
   void describesAnImportOfEitherType(@TempDir Path folder) throws IOException {
-    Ring ring = TestRing.of(2, 3).ring();
+    Ring ring = TestRing.shared(2, 3).ring();
     PlanKey.Existing existing = new PlanKey.Existing("/old key", "/passphrase");
     for (int bits : List.of(256, 3072)) {
       NewKey key =

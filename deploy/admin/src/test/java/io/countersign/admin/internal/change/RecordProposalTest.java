@@ -12,7 +12,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 class RecordProposalTest {
-  private final Ring ring = TestRing.of(2, 3).freshRing();
+  private final Ring ring = TestRing.shared(2, 3).freshRing();
 
   @Test
   void competesOnlyWithRequestsForTheNextRecord() {

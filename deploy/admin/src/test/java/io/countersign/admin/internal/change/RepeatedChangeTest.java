@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A command that is run again, days later, finds the record that it began. */
 class RepeatedChangeTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
 
   private final Ring ring = MADE.freshRing();
   private final TestPeople people = new TestPeople(MADE);

@@ -22,7 +22,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RingUpgradeTest {
-  private final TestRing made = TestRing.of(2, 3);
+  private final TestRing made = TestRing.shared(2, 3);
   private final TestPeople people = new TestPeople(made);
   private final Ring ring = made.freshRing();
 

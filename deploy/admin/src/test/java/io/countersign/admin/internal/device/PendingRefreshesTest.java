@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PendingRefreshesTest {
   @Test
   void aRefreshAfterFurtherRecordsIsANewOne(@TempDir Path directory) throws IOException {
-    TestRing made = TestRing.of(2, 3, 2, 2);
+    TestRing made = TestRing.shared(2, 3, 2, 2);
     TestPeople people = new TestPeople(made);
     Ring ring = made.freshRing();
     PendingRefreshes begun = new PendingRefreshes(directory, Clock.systemUTC());

@@ -21,7 +21,7 @@ class RecipientKeyTest {
   @Test
   void aRecipientsKeyReadsTheSameHoweverItWasSaved() throws Exception {
     ECKey ec = new ECKeyGenerator(Curve.P_256).generate().toPublicJWK();
-    PublicKey rsa = TestRing.of(2, 3).ring().swa().publicKey();
+    PublicKey rsa = TestRing.shared(2, 3).ring().swa().publicKey();
     Path file = folder.resolve("key");
 
     for (String text :

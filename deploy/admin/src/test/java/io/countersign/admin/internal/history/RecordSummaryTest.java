@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class RecordSummaryTest {
   @Test
   void leavesARevokedPartysCertificateOutOfTheTextOnly() {
-    TestRing made = TestRing.of(2, 3);
+    TestRing made = TestRing.shared(2, 3);
     Ring ring = made.freshRing();
     new TestPeople(made).take(ring, RingChange.of(ring).revoke(TestRing.VISITOR));
 

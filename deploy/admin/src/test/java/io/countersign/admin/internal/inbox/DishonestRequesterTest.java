@@ -66,7 +66,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DishonestRequesterTest {
   private static final Path FROZEN = Path.of("../acceptance/web/dishonest-vectors.json.gz");
   private static final long SEED = 1;
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final TestMandates MAKE = new TestMandates(MADE, DishonestRequester.NOW);
   private static final byte[] SECRET = new byte[32];
   private static final SigningKey RSA = key(LocalSigner.MAIN.key().publicKey());

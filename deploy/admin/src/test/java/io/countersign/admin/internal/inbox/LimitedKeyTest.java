@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Faces the devices' rule for a key with a format with the {@link DishonestRequester}. */
 class LimitedKeyTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final Map<FormatGroup, Ring> RINGS = new EnumMap<>(FormatGroup.class);
   private static final List<DishonestRequester.Attempt> ALL = new ArrayList<>();
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class MandateSheetTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 3, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 3, 2);
   private static final TestMandates MAKE =
       new TestMandates(MADE, Instant.parse("2030-01-02T03:00:00Z"));
   private static final PublicKey KEY =

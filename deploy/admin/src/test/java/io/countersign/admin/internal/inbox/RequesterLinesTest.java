@@ -14,7 +14,7 @@ class RequesterLinesTest {
   @Test
   void showsTheNoteAsAClaimAndNamesTheJobsCommit() throws GeneralSecurityException {
     Instant now = Instant.parse("2030-01-02T03:00:00Z");
-    MockIssuer.Job job = new MockIssuer().job(TestRing.of(2, 3, 2, 2).ring(), now, Map.of());
+    MockIssuer.Job job = new MockIssuer().job(TestRing.shared(2, 3, 2, 2).ring(), now, Map.of());
     SignedRequest plain = job.request(new byte[] {1}, now);
 
     assertThat(RequesterLines.of(plain))

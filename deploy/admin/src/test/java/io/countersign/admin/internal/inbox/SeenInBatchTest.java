@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class SeenInBatchTest {
   @Test
   void aBatchStatesItsWeakestEntry() {
-    TestRing made = TestRing.of(2, 3);
+    TestRing made = TestRing.shared(2, 3);
     Batch.Entry a = TestMandates.entry("a");
     var text =
         new Batch.Entry("a", "document", a.alg(), a.size(), a.digest(), TestMandates.content("a"));

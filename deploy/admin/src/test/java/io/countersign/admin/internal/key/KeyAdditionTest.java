@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class KeyAdditionTest {
-  private final Ring ring = TestRing.of(2, 3).ring();
+  private final Ring ring = TestRing.shared(2, 3).ring();
 
   @ParameterizedTest
   @CsvSource({

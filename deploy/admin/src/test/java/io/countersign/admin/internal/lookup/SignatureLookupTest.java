@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The answers to "did we sign this?", with honest and dishonest coordinators. */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class SignatureLookupTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final Instant AT = Instant.now();
   private static final byte[] DOCUMENT = "A bill of lading.".getBytes(StandardCharsets.UTF_8);
   private static final SignatureAlgorithm PKCS1 = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;

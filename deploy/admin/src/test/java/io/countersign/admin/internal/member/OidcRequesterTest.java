@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class OidcRequesterTest {
   @Test
   void theKeyBindingStaysUntilItIsTurnedOff() throws Exception {
-    TestRing made = TestRing.of(2, 3);
+    TestRing made = TestRing.shared(2, 3);
     Ring ring = made.freshRing();
     MockIssuer issuer = new MockIssuer();
     BiFunction<List<String>, Optional<Boolean>, Map<String, String>> required =

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Each search starts at the same port, as two random ones now and then do. */
 class LocalAddressesTest {
-  private final TestRing made = TestRing.of(2, 3);
+  private final TestRing made = TestRing.shared(2, 3);
   private final Ring ring = made.freshRing();
   private final Path home;
 

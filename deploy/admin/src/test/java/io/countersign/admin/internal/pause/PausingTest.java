@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Pausing and resuming through a coordinator that always says "stopped". */
 class PausingTest implements PauseCalls {
-  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
   private static final TestPeople PEOPLE = new TestPeople(MADE);
   private static final Ring RING = MADE.freshRing();
   private static final Duration WAIT = Duration.ofSeconds(60);

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The changes behind the admin commands for people, in a ring that three people took over. */
 class MembershipChangesTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
 
   private static final List<String> ALL = List.of("all");
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ring renew} for a ring whose keys are all on other machines, and the warnings. */
 class RingRenewalTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
   private static final Instant LATER =
       Instant.ofEpochSecond(MADE.ring().record().issued()).plus(Duration.ofDays(1100));
 

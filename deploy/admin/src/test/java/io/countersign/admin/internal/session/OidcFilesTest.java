@@ -32,7 +32,7 @@ class OidcFilesTest {
 
   @Test
   void readsAToken() throws Exception {
-    String token = ISSUER.token(TestRing.of(2, 3).ring(), Instant.EPOCH, Map.of());
+    String token = ISSUER.token(TestRing.shared(2, 3).ring(), Instant.EPOCH, Map.of());
     for (byte[] content : saved(token)) {
       assertThat(OidcSession.readToken(Files.write(folder.resolve("token"), content)))
           .isEqualTo(token);

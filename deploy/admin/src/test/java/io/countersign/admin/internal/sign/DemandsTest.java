@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests whom the demands for approvers count, and what they take from a job's token. */
 class DemandsTest {
-  private static final TestRing RING = TestRing.of(2, 3);
+  private static final TestRing RING = TestRing.shared(2, 3);
 
   private static Approver person(String name, String... delegates) {
     return new Approver(

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Offers {@code verify} other files than the approvers compared, with real evidence. */
 class VerificationScopeTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final SigningKey KEY =
       SigningKey.of(MADE.ring(), MADE.ring().key("main").orElseThrow());
 

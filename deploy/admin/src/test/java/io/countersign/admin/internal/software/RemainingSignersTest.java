@@ -15,7 +15,7 @@ class RemainingSignersTest {
 
   @Test
   void forceLeavesNoMoreDevicesBehindThanTheAdminKeyCanSpare() {
-    Ring ring = TestRing.of(2, 3, 2, 2).ring();
+    Ring ring = TestRing.shared(2, 3, 2, 2).ring();
     Software next = Software.of(new Software.Build(NEW, "2.0", NEW, 1), List.of());
     RunningBuilds one = new RunningBuilds(Map.of("device-1", OLD, "device-2", NEW));
     RunningBuilds two = new RunningBuilds(Map.of("device-1", OLD, "device-2", OLD));

@@ -174,7 +174,7 @@ class MachineUpdateTest {
 
   @Test
   void aKeyThatNeedsAllItsDevicesNeedsForce() throws Exception {
-    TestRing pair = TestRing.of(2, 2, 2, 2);
+    TestRing pair = TestRing.shared(2, 2, 2, 2);
     FakeMachine small = new FakeMachine(home.resolve("small"), pair, FakeMachine.naming(pair));
     FakeNode device = small.add("device-1");
     small.add("coordinator-1");

@@ -16,7 +16,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 class RingViewTest {
-  private static final TestRing TEST_RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing TEST_RING = TestRing.shared(2, 3, 2, 2);
   private static final Ring RING = TEST_RING.ring();
   private static final Ring.Party FIRST = RING.party("device-1").orElseThrow();
   private static final Ring.Party ITS_AGENTS =

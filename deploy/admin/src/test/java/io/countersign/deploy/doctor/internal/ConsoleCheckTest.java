@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleCheckTest {
   @Test
   void aConsoleThatIsNotServedIsWrong(@TempDir Path folder) throws IOException {
-    Ring ring = TestRing.of(2, 3).ring();
+    Ring ring = TestRing.shared(2, 3).ring();
     Optional<NodeConfig.Console> console =
         Optional.of(
             new NodeConfig.Console(

@@ -52,7 +52,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class HostFindingsTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String RUNS =
       "ActiveState=active\nSubState=running\nUnitFileState=enabled\nNRestarts=0\nStatusText=in the cluster\n";
   private static final String OFF = "ActiveState=inactive\nSubState=dead\nUnitFileState=disabled\n";

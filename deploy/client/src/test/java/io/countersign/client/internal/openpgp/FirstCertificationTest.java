@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Castle's.
  */
 class FirstCertificationTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final SigningKey RSA =
       SigningKey.of(MADE.ring(), MADE.ring().key("main").orElseThrow());
   private static final String USER = "Zoë: CI/CD <zoe@example.org>";

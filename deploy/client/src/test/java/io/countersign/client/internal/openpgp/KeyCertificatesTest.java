@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KeyCertificatesTest {
   private static final Instant MADE = Instant.parse("2021-03-04T05:06:07Z");
 
-  private final TestRing made = TestRing.of(2, 3);
+  private final TestRing made = TestRing.shared(2, 3);
   private final Ring ring = made.freshRing();
   @TempDir private Path folder;
   private HttpsServer coordinator;

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Signatures whose values are right, and which gpgv 2.2 rejects all the same. */
 class OddSignaturesTest {
-  private static final TestRing RING = TestRing.of(2, 3);
+  private static final TestRing RING = TestRing.shared(2, 3);
   private static final KeyPair PAIR = RING.card(RING.ring().record().agents().get(0).name());
   private static final Instant MADE = Instant.ofEpochSecond(0x60000000);
   private static final OpenPgpKey KEY = new OpenPgpKey(PAIR.getPublic(), MADE);

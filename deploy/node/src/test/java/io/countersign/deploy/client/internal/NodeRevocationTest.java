@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class NodeRevocationTest {
   @Test
   void onlyCertificatesThatThePersonSignedCanBeChosen() {
-    TestRing made = TestRing.of(2, 3, 2, 2);
+    TestRing made = TestRing.shared(2, 3, 2, 2);
     Ring ring = made.freshRing();
     TestPeople people = new TestPeople(made);
     people.take(ring, people.handOver(ring, "ada", "bo", "cy"));

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test starts with records 0 to 2 and their cached state. */
 class RecordCacheTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final String DAMAGED = "your copy of record 1 is damaged";
 
   private final Ring ring = RING.freshRing();

@@ -30,7 +30,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class FormatKeysTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
   private static final Ring.KeySet DEALT = MADE.ring().key(TestRing.MAIN).orElseThrow();
   private static final SigningKey LISTED = SigningKey.of(MADE.ring(), DEALT);
   private static final Instant YEARS_AGO = Instant.parse("2015-03-04T05:06:07Z");

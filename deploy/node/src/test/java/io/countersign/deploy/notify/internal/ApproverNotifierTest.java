@@ -62,7 +62,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Notifications against an SMTP server and a web server on loopback. */
 class ApproverNotifierTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2).copy();
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final Clock CLOCK = Clock.fixed(Instant.ofEpochSecond(1), ZoneOffset.UTC);
   private static final AnnouncedRequest REQUEST = request("Größe %s.txt", "Release 2.4", 86_401);
   private static final String ID = REQUEST.signed().id().hex();

@@ -39,7 +39,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ConfigurationDiffTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 3, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 3, 2);
 
   /** A record's place in the sequence, which is no change to the ring. */
   private static final Set<String> POSITION =

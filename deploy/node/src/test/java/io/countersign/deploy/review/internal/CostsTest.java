@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CostsTest {
-  private final TestRing made = TestRing.of(2, 3);
+  private final TestRing made = TestRing.shared(2, 3);
   private final Ring ring = made.freshRing();
   private final TestPeople people = new TestPeople(made);
 

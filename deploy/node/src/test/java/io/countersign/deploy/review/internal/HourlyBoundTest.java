@@ -111,7 +111,7 @@ class HourlyBoundTest {
 
   @Test
   void aChangeOfRulesSaysWhatTheRingThenAllows() {
-    Configuration before = TestRing.of(2, 3, 2, 2).ring().configuration();
+    Configuration before = TestRing.shared(2, 3, 2, 2).ring().configuration();
     AccessPolicy policy = before.policy();
     for (String name : before.record().cards().keySet()) {
       policy = policy.with(machine(name, 20));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** The packets are spelled out from RFC 9580, so they share no code with the commands. */
 class KeySignatureReviewTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 3, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 3, 2);
   private static final SignatureAlgorithm RS256 = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
   private static final SigningRequest ANY =
       MADE.request(new byte[1], RS256, "any", Instant.parse("2030-01-01T00:00:00Z")).request();

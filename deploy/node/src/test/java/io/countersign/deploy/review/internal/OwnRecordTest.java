@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class OwnRecordTest {
   @Test
   void aRequestOutlivesItsIssuersKeyButOneThatNoRecordAcceptedDoesNot() throws Exception {
-    TestRing made = TestRing.of(2, 3, 2, 2).copy();
+    TestRing made = TestRing.shared(2, 3, 2, 2);
     Ring ring = made.ring();
     Instant now = Instant.now();
     MockIssuer first = new MockIssuer();

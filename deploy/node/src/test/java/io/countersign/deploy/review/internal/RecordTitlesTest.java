@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class RecordTitlesTest {
-  private final TestRing made = TestRing.of(2, 3);
+  private final TestRing made = TestRing.shared(2, 3);
   private final Ring ring = made.freshRing();
   private final TestPeople people = new TestPeople(made);
   private final List<String> texts = new ArrayList<>(List.of(made.text()));

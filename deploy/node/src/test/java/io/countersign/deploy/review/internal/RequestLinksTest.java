@@ -49,7 +49,7 @@ class RequestLinksTest {
     MockIssuer.Job job =
         new MockIssuer()
             .job(
-                TestRing.of(2, 3, 2, 2).ring(),
+                TestRing.shared(2, 3, 2, 2).ring(),
                 now,
                 Map.of("iss", "https://token.actions.githubusercontent.com"));
     SignedRequest unbound =

@@ -63,7 +63,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ReviewTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 3, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 3, 2);
   private static final SignatureAlgorithm RS256 = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
   private static final Time TIME = new Time(new DERUTCTime("300102030405Z"));
   private static final AlgorithmIdentifier ALGORITHM =

@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ServiceNotesTest {
-  private static final Configuration START = TestRing.of(2, 3).ring().configuration();
+  private static final Configuration START = TestRing.shared(2, 3).ring().configuration();
   private static final String LOST =
       "WARNING: the data of domain live opens again only with a new service";
 

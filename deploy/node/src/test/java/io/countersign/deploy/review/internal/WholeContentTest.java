@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests enclosed bytes that a review describes without showing them. */
 class WholeContentTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 3, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 3, 2);
   private static final SignatureAlgorithm RS256 = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
   private static final SigningRequest ANY =
       MADE.request(new byte[1], RS256, "any", Instant.parse("2030-01-01T00:00:00Z")).request();

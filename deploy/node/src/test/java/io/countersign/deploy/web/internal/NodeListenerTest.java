@@ -25,7 +25,7 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Test;
 
 class NodeListenerTest {
-  private static final TestRing RING = TestRing.of(2, 3);
+  private static final TestRing RING = TestRing.shared(2, 3);
   private static final int TIMEOUT_MILLIS = 20_000;
   private static final Clock STOPPED = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which tokens devices, approvers and evidence accept in a request. */
 class JobRequestsTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final MockIssuer ISSUER = new MockIssuer();
   private static final byte[] DOCUMENT = {1, 2, 3};
   private final Instant now = Instant.now();

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code audit verify} on intact and damaged audit logs. */
 class AuditVerifyTest {
-  private static final TestRing RING = TestRing.of(2, 2, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 2, 2, 2);
   private static final String DEVICE = "device-1";
 
   @TempDir private Path folder = Path.of("");

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Checkpoints recorded by other nodes reveal a truncated or forked audit log. */
 class AuditWitnessTest {
-  private static final TestRing RING = TestRing.of(2, 2, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 2, 2, 2);
   private static final String NODE = "device-1";
   private static final Duration PERIOD = Duration.ofMinutes(10);
 

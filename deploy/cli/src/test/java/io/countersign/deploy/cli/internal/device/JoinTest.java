@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 class JoinTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String MODEL = "device-1";
 
   @TempDir private Path home;

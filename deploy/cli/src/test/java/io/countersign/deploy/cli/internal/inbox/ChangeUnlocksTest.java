@@ -48,7 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Ada decides once on a refresh and its unlock request, whose requester may lie. */
 class ChangeUnlocksTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
   private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
 
   private final Ring ring = MADE.freshRing();

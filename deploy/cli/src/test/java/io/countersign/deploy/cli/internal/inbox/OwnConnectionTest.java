@@ -76,7 +76,7 @@ import picocli.CommandLine;
 
 /** A person with a card and a connection file, against a coordinator that may lie. */
 class OwnConnectionTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
   private static final TestPeople PEOPLE = new TestPeople(MADE);
   private static final List<String> DEVICES = List.of("device-1", "device-2", "device-3");
   private static final byte[] DOCUMENT = "Pay one.".getBytes(StandardCharsets.UTF_8);

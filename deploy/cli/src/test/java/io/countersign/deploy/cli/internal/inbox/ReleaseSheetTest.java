@@ -63,7 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Ada decides on releases of a requester who may lie. She approves for main, and not for code. */
 class ReleaseSheetTest {
-  private static final TestRing MADE = TestRing.of(2, 3, 2, 2);
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
   private static final TestPeople PEOPLE = new TestPeople(MADE);
   private static final Ring RING = MADE.freshRing();
   private static final List<String> RECORDS = new ArrayList<>(List.of(MADE.text()));

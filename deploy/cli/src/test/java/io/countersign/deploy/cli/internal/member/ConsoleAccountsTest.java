@@ -42,7 +42,7 @@ import picocli.CommandLine;
 
 /** The {@code agent} commands on a machine that has one approvers' node and no requester. */
 class ConsoleAccountsTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
 
   @TempDir private static Path safe;
   private static Custody.Custodian standby;

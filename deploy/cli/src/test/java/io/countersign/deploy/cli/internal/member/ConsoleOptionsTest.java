@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 class ConsoleOptionsTest {
-  private static final TestRing MADE = TestRing.of(2, 3);
+  private static final TestRing MADE = TestRing.shared(2, 3);
   private static final String API = " --console-api coordinator-1=ring.example:8443";
 
   private Path file = Path.of("");

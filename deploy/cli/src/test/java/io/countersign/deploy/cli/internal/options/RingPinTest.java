@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class RingPinTest {
   @Test
   void namesTheHashOfTheStateThatItTrusts() {
-    byte[] state = RingState.encode(TestRing.of(2, 3).ring());
+    byte[] state = RingState.encode(TestRing.shared(2, 3).ring());
     List<String> said = new ArrayList<>();
 
     assertThat(RingPin.ofState(state, said::add).state()).isPresent();

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
 class EnrolmentOptionsTest {
-  private final TestPeople people = new TestPeople(TestRing.of(2, 3));
+  private final TestPeople people = new TestPeople(TestRing.shared(2, 3));
   private final List<EnrolmentFile> team =
       Stream.of("ada", "bo")
           .map(people::enrol)

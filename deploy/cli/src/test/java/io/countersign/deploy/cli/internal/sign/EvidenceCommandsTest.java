@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code verify --evidence} and {@code combine} offline, and their exit codes. */
 @SuppressWarnings("TimeInStaticInitializer") // The test rings are made at the real time.
 class EvidenceCommandsTest {
-  private static final TestRing RING = TestRing.of(2, 3, 2, 2);
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
   private static final byte[] DOCUMENT = "A charter party.".getBytes(StandardCharsets.UTF_8);
   private static final Instant AT = Instant.now();
   private static final SignedRequest REQUEST =
