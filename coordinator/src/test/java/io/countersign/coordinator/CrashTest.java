@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -37,16 +38,7 @@ class CrashTest {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "parallel, 2, false",
-    "parallel, 3, false",
-    "parallel, 4, false",
-    "serial, 3, false",
-    "serial, 4, false",
-    "parallel, 3, true",
-    "parallel, 4, true",
-    "parallel, 5, true"
-  })
+  @CsvSource({"parallel, 2, false", "serial, 3, false", "parallel, 4, true"})
   void signsAfterACrashAtAnySync(String mode, int sync, boolean liar) {
     TestRing ring = Rings.SMALL;
     SignedRequest request =
@@ -96,6 +88,19 @@ class CrashTest {
     } catch (CompletionException e) {
       throw new AssertionError("neither a crash at sync " + sync + " nor an end", e);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "parallel, 3, false",
+    "parallel, 4, false",
+    "serial, 4, false",
+    "parallel, 3, true",
+    "parallel, 5, true"
+  })
+  @Tag("slow")
+  void signsAfterACrashAtTheOtherSyncs(String mode, int sync, boolean liar) {
+    signsAfterACrashAtAnySync(mode, sync, liar);
   }
 
   private static CoordinatorCommand shown(

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -28,7 +29,7 @@ class LawsTest {
   private final PlainArithmetic engine = PlainArithmetic.constant();
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3})
+  @ValueSource(longs = {1})
   void anyTDevicesInAnyRowAndModeMakeTheSameBytes(long seed) {
     Random random = new Random(seed);
     SignatureAlgorithm algorithm = ALGORITHMS.get(random.nextInt(ALGORITHMS.size()));
@@ -49,6 +50,13 @@ class LawsTest {
 
     assertThat(signatures.stream().distinct()).hasSize(1);
     assertThat(Jdk.verifies(TestVectors.ADD_3_5, algorithm, document, signatures.get(0))).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {2, 3})
+  @Tag("slow")
+  void anyTDevicesMakeTheSameBytesUnderFurtherSeeds(long seed) {
+    anyTDevicesInAnyRowAndModeMakeTheSameBytes(seed);
   }
 
   @ParameterizedTest

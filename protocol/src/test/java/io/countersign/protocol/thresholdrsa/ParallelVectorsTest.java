@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -22,6 +23,22 @@ class ParallelVectorsTest {
     return TestVectors.of(SigningMode.PARALLEL).stream()
         .flatMap(
             vectors -> vectors.sessions().stream().map(session -> Arguments.of(vectors, session)));
+  }
+
+  static Stream<Arguments> firstSessions() {
+    return TestVectors.of(SigningMode.PARALLEL).stream()
+        .flatMap(
+            vectors ->
+                vectors.sessions().stream()
+                    .limit(1)
+                    .map(session -> Arguments.of(vectors, session)));
+  }
+
+  static Stream<Arguments> furtherSessions() {
+    return TestVectors.of(SigningMode.PARALLEL).stream()
+        .flatMap(
+            vectors ->
+                vectors.sessions().stream().skip(1).map(session -> Arguments.of(vectors, session)));
   }
 
   static Stream<Arguments> negative() {
@@ -49,7 +66,7 @@ class ParallelVectorsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("sessions")
+  @MethodSource("firstSessions")
   void everyDeviceMakesThePartialSignatureAndTheProof(TestVectors vectors, JsonNode session) {
     SessionHeader header = vectors.header(session);
     EncodedMessage em = vectors.record().encode(header);
@@ -69,6 +86,13 @@ class ParallelVectorsTest {
       assertThat(proof).isEqualTo(TestVectors.proof(expected));
       assertCommitments(vectors, header, expected);
     }
+  }
+
+  @ParameterizedTest
+  @MethodSource("furtherSessions")
+  @Tag("slow")
+  void everyDeviceMakesThoseOfTheFurtherSessions(TestVectors vectors, JsonNode session) {
+    everyDeviceMakesThePartialSignatureAndTheProof(vectors, session);
   }
 
   private static void assertCommitments(

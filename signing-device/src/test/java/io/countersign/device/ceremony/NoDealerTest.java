@@ -3,6 +3,7 @@ package io.countersign.device.ceremony;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.countersign.protocol.ceremony.Board;
 import io.countersign.protocol.ceremony.CeremonyMessage;
 import io.countersign.protocol.ceremony.Fault;
@@ -106,17 +107,20 @@ class NoDealerTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {
-        "stored committed 1",
-        "computed partials 1",
-        "stored committed 2",
-        "computed partials 2"
-      })
+      strings = {"computed partials 1"})
   void aSeatThatIsKilledWithOpenNoncesEndsTheCeremony(String last) {
     Simulation run = ceremony();
     run.dies = (party, step) -> party.equals(VICTIM) && run.seat(VICTIM).lastStep().equals(last);
 
     assertLostNonces(run.run());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"stored committed 1", "stored committed 2", "computed partials 2"})
+  @Tag("slow")
+  void aKillAtAnyOtherStepWithOpenNoncesEndsTheCeremony(String last) {
+    aSeatThatIsKilledWithOpenNoncesEndsTheCeremony(last);
   }
 
   @Test
@@ -177,7 +181,7 @@ class NoDealerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {31, 32})
+  @ValueSource(ints = {32})
   void theTranscriptProvesAShortOrWrongPartialSignature(int zeros) {
     Simulation run = ceremony();
     run.liars.put(
@@ -202,6 +206,13 @@ class NoDealerTest {
 
     assertThat(TranscriptCheck.check(run.plan, run.run().lines).proven())
         .contains("the transcript proves that birch is at fault: ceremony:partial");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {31})
+  @Tag("slow")
+  void theTranscriptProvesAShortPartialSignature(int zeros) {
+    theTranscriptProvesAShortOrWrongPartialSignature(zeros);
   }
 
   private static List<Octets> commitments(Board board, int round) {

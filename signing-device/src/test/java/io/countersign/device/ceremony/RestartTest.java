@@ -2,6 +2,7 @@ package io.countersign.device.ceremony;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import io.countersign.protocol.ceremony.Kind;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Role;
@@ -52,11 +53,8 @@ class RestartTest {
    * If the relay crashes at any point and is then aborted, all parties install the ring or none.
    */
   @ParameterizedTest
-  @EnumSource(
-      value = Kind.class,
-      mode = EnumSource.Mode.EXCLUDE,
-      names = {"OBJECTS", "ABORTED"})
-  void anAbortLeavesNothingOrTheWholeRing(Kind last) {
+@EnumSource(value = Kind.class, names = {"HOLDS", "INSTALLED"})
+void anAbortLeavesNothingOrTheWholeRing(Kind last) {
     Simulation run =
         new Simulation(
             switch (last) {
@@ -94,7 +92,14 @@ class RestartTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {11, 12, 13})
+@EnumSource(value = Kind.class, mode = EnumSource.Mode.EXCLUDE, names = {"HOLDS", "INSTALLED", "OBJECTS", "ABORTED"})
+@Tag("slow")
+  void anAbortAfterAnyOtherMessageLeavesNothingOrTheWholeRing(Kind last) {
+    anAbortLeavesNothingOrTheWholeRing(last);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {11})
   void finishesThoughMessagesAreLostAndRepeatedAndPartiesDie(long seed) {
     Simulation run = new Simulation(Fixture.plan(), folder, seed);
     Random fate = new Random(seed);
@@ -104,6 +109,13 @@ class RestartTest {
     run.run();
 
     assertFinished(run);
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {12, 13})
+  @Tag("slow")
+  void finishesUnderFurtherSeeds(long seed) {
+    finishesThoughMessagesAreLostAndRepeatedAndPartiesDie(seed);
   }
 
   private static void assertFinished(Simulation run) {

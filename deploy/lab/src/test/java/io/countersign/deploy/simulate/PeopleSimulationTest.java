@@ -42,6 +42,22 @@ class PeopleSimulationTest {
           "\\(approval:card\\) to impostor");
 
   @Test
+  void theFirstSeedsBreakNoInvariant() {
+    List<Outcome> outcomes =
+        LongStream.rangeClosed(1, 2)
+            .mapToObj(seed -> PeopleSimulation.run(seed, line -> {}))
+            .toList();
+
+    assertThat(
+            outcomes.stream()
+                .filter(run -> run.broken().isPresent())
+                .map(run -> run.shown() + " --people"))
+        .isEmpty();
+    assertThat(outcomes.stream().mapToLong(Outcome::signed).sum()).isPositive();
+  }
+
+  @Test
+  @Tag("slow")
   void noSignatureRestsOnAnInvalidQuorum() throws InterruptedException {
     if (System.getProperty("planted.bug") != null) {
       int threads = Runtime.getRuntime().availableProcessors();

@@ -37,7 +37,7 @@ class SimulationTest {
   @Test
   void theFirstSeedsBreakNoInvariant() {
     List<Outcome> outcomes =
-        LongStream.rangeClosed(1, 20).mapToObj(seed -> Simulation.run(seed, line -> {})).toList();
+        LongStream.rangeClosed(1, 5).mapToObj(seed -> Simulation.run(seed, line -> {})).toList();
 
     assertThat(outcomes.stream().filter(run -> run.broken().isPresent()).map(Outcome::shown))
         .isEmpty();

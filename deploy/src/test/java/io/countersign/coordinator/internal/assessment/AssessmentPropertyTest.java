@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Compares margins, warnings and cures with what generated rings really sign. */
@@ -31,9 +32,20 @@ class AssessmentPropertyTest {
   private static final List<String> STAFF = List.of("ada", "bo", "cy", "dee", "eve", "fay");
 
   @Test
+  void theFirstRingsHaveTheirRealMargins() {
+    assertThat(checkMargins(8)).hasSizeGreaterThan(1);
+  }
+
+  @Test
+  @Tag("slow")
   void aMarginIsThatOfTheBestPlacedRealRequester() {
+    assertThat(checkMargins(2 * RINGS)).containsOnly(-2, -1, 0, 1);
+  }
+
+  /** Checks the margins of that many rings, and returns the values that occurred. */
+  private static Set<Integer> checkMargins(int rings) {
     Set<Integer> seen = new HashSet<>();
-    for (int seed = 0; seed < 2 * RINGS; seed++) {
+    for (int seed = 0; seed < rings; seed++) {
       GeneratedRing made = new GeneratedRing(seed).withMishaps();
       Assessment found = made.assessment();
       for (Margin margin : found.margins()) {
@@ -48,7 +60,7 @@ class AssessmentPropertyTest {
         seen.add(margin.spare());
       }
     }
-    assertThat(seen).containsOnly(-2, -1, 0, 1);
+    return seen;
   }
 
   @Test

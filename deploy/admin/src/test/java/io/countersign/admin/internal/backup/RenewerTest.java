@@ -3,6 +3,7 @@ package io.countersign.admin.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.junit.jupiter.api.Tag;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.host.KeptReceipts;
 import io.countersign.admin.internal.host.NodeSettings;
@@ -142,18 +143,7 @@ class RenewerTest {
   @CsvSource(
       delimiter = '#',
       quoteCharacter = '"',
-      value = {
-        "*uname*) sh -c $1;; # does not run its argument",
-        "*uname*) eval $1;; # stays on this host",
-        "*uname*) echo host=vault; echo countersign@"
-            + TestRing.COORDINATOR
-            + ".service;; # coordinator's host",
-        "umask*) echo disk full >&2; exit 1;; # exits with 1 (disk full)",
-        "cat*) $1 | head -c 100;; # came back changed",
-        "cat*) $1; yes;; # came back changed",
-        "ls) yes;; # longer than 1 MiB",
-        "ls) ls | sed s/-r/-r9/;; # rolled back"
-      })
+      value = {"*uname*) eval $1;; # stays on this host", "cat*) $1 | head -c 100;; # came back changed", "ls) ls | sed s/-r/-r9/;; # rolled back"})
   void aFaultyStoreGetsNoReceiptAndNothingIsDeleted(String fault, String problem) throws Exception {
     Renewer renewer = renewer();
     assertThat(renewer.renew(ring, NOW)).isEmpty();
@@ -167,6 +157,18 @@ class RenewerTest {
     storeAnswers("");
     assertThat(renewer.renew(ring, TOMORROW)).isEmpty();
     assertThat(files(vault)).containsExactly(name(1));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '#',
+      quoteCharacter = '"',
+      value = {"*uname*) sh -c $1;; # does not run its argument", "*uname*) echo host=vault; echo countersign@"
+            + TestRing.COORDINATOR
+            + ".service;; # coordinator's host", "umask*) echo disk full >&2; exit 1;; # exits with 1 (disk full)", "cat*) $1; yes;; # came back changed", "ls) yes;; # longer than 1 MiB"})
+  @Tag("slow")
+  void aStoreWithAnyOtherFaultGetsNoReceipt(String fault, String problem) throws Exception {
+    aFaultyStoreGetsNoReceiptAndNothingIsDeleted(fault, problem);
   }
 
   @Test

@@ -59,13 +59,20 @@ class LifeTest {
           "\\(record:lock\\)");
 
   @ParameterizedTest
-  @CsvSource({"RSA,4", "RSA,5", "ED25519,5"})
+  @CsvSource({"RSA,5"})
   void aLeaverAndADeadDiskEndNoRing(KeyType type, int version) {
     var events = List.of(Life.Event.LOSE_CUSTODIAN, Life.Event.REPLACE_DEVICE);
     var plan = new Life.Plan(new Threshold(2, 3), version, false, false, events);
 
     assertThat(Life.run(1, plan, new Founding.Types(type, type), line -> {}, cast -> {}).broken())
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RSA,4", "ED25519,5"})
+  @Tag("slow")
+  void aLeaverAndADeadDiskEndNoOtherKindOfRing(KeyType type, int version) {
+    aLeaverAndADeadDiskEndNoRing(type, version);
   }
 
   @Test
