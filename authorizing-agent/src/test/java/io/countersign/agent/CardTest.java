@@ -14,6 +14,7 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.Signature;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -151,6 +152,7 @@ class CardTest {
   }
 
   @Test
+  @Tag("slow")
   void aPinMayHaveAnyCharacters() {
     Path file = folder.resolve("legal-1.p12");
     char[] pin = "Gr\u00fc\u00dfe \u5bc6".toCharArray();

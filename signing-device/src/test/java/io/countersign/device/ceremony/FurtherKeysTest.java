@@ -25,6 +25,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -132,6 +133,7 @@ class FurtherKeysTest {
   }
 
   @Test
+  @Tag("slow")
   void finishesThoughPartiesDieAndMessagesAreLost() {
     Simulation run = new Simulation(Fixture.further(), folder, 6);
     Random fate = new Random(6);

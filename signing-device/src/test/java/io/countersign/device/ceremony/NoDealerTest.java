@@ -3,7 +3,6 @@ package io.countersign.device.ceremony;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Tag;
 import io.countersign.protocol.ceremony.Board;
 import io.countersign.protocol.ceremony.CeremonyMessage;
 import io.countersign.protocol.ceremony.Fault;
@@ -19,6 +18,7 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -59,6 +59,7 @@ class NoDealerTest {
   }
 
   @Test
+  @Tag("slow")
   void takesAnRsaKeyTooAndOutlastsItsTableAndNetwork() {
     Simulation run =
         new Simulation(Fixture.withEd25519Admin(Fixture.plan().key("main")), folder, 2);
@@ -106,8 +107,7 @@ class NoDealerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"computed partials 1"})
+  @ValueSource(strings = {"computed partials 1"})
   void aSeatThatIsKilledWithOpenNoncesEndsTheCeremony(String last) {
     Simulation run = ceremony();
     run.dies = (party, step) -> party.equals(VICTIM) && run.seat(VICTIM).lastStep().equals(last);
@@ -116,8 +116,7 @@ class NoDealerTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"stored committed 1", "stored committed 2", "computed partials 2"})
+  @ValueSource(strings = {"stored committed 1", "stored committed 2", "computed partials 2"})
   @Tag("slow")
   void aKillAtAnyOtherStepWithOpenNoncesEndsTheCeremony(String last) {
     aSeatThatIsKilledWithOpenNoncesEndsTheCeremony(last);

@@ -2,7 +2,6 @@ package io.countersign.device.ceremony;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Tag;
 import io.countersign.protocol.ceremony.Kind;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Role;
@@ -15,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +26,7 @@ class RestartTest {
   @TempDir Path folder;
 
   @Test
+  @Tag("slow")
   void finishesThoughEverybodyDiesAfterEachOfHisDurableSteps() {
     Simulation run = new Simulation(Fixture.everyRole(), folder, 2);
     // A service takes no part in a ceremony: a later record adds it.
@@ -53,8 +54,10 @@ class RestartTest {
    * If the relay crashes at any point and is then aborted, all parties install the ring or none.
    */
   @ParameterizedTest
-@EnumSource(value = Kind.class, names = {"HOLDS", "INSTALLED"})
-void anAbortLeavesNothingOrTheWholeRing(Kind last) {
+  @EnumSource(
+      value = Kind.class,
+      names = {"HOLDS", "INSTALLED"})
+  void anAbortLeavesNothingOrTheWholeRing(Kind last) {
     Simulation run =
         new Simulation(
             switch (last) {
@@ -92,8 +95,11 @@ void anAbortLeavesNothingOrTheWholeRing(Kind last) {
   }
 
   @ParameterizedTest
-@EnumSource(value = Kind.class, mode = EnumSource.Mode.EXCLUDE, names = {"HOLDS", "INSTALLED", "OBJECTS", "ABORTED"})
-@Tag("slow")
+  @EnumSource(
+      value = Kind.class,
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"HOLDS", "INSTALLED", "OBJECTS", "ABORTED"})
+  @Tag("slow")
   void anAbortAfterAnyOtherMessageLeavesNothingOrTheWholeRing(Kind last) {
     anAbortLeavesNothingOrTheWholeRing(last);
   }

@@ -86,6 +86,7 @@ class RingTestKitTest {
   }
 
   @Test
+  @Tag("slow")
   void aRingWithoutADealerSignsAfterADeviceHasLostItsNonces() throws Exception {
     var ring = RingTestKit.startWithoutDealer(dir, 2, 2);
     var stopped = ring.at(Step.SIGN, ring::stop);

@@ -116,6 +116,7 @@ class PeopleCeremonyTest {
   }
 
   @Test
+  @Tag("slow")
   void aFileOfVersion4StartsTheRingAtVersion5() throws Exception {
     String text =
         RingOfPeople.TEXT

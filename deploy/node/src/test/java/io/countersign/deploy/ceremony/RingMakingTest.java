@@ -149,6 +149,7 @@ class RingMakingTest {
   }
 
   @Test
+  @Tag("slow")
   void anImportedEd25519KeySignsAndIsNeverCalledDealerless() throws Exception {
     Ci.require(Sodium.isUsable(), "libsodium");
     String id = "0123456789ABCDEF";

@@ -29,6 +29,7 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -131,6 +132,7 @@ class ClusterPortTest {
 
   /** Artery fails an outbound stream when the server writes to it, and counts such failures. */
   @Test
+  @Tag("slow")
   void aMemberThatBreaksTheNodesOwnConnectionsDoesNotEndIt() throws IOException {
     try (ServerSocket hostile =
         KEYS.tls(COORDINATOR)

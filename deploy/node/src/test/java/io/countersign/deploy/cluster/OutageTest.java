@@ -76,6 +76,7 @@ class OutageTest {
   }
 
   @Test
+  @Tag("slow")
   void connectionsThatAFirewallForgotAreReplaced() throws IOException {
     startBoth(QUICK);
     await("an answer", this::coordinatorAnswers);

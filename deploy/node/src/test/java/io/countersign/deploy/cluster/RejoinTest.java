@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ class RejoinTest {
   }
 
   @Test
+  @Tag("slow")
   void aMemberThatBelievesItsDeadCoordinatorReachableRestarts() throws IOException {
     ActorSystem<Void> first = coordinator("");
     ActorSystem<Void> device = nodes.start(DEVICE, NO_MONITORING, presence(DEVICE));
@@ -69,6 +71,7 @@ class RejoinTest {
   }
 
   @Test
+  @Tag("slow")
   void aRestartedNodeJoinsThoughAnotherMemberIsDead() throws IOException {
     String quick =
         "akka.cluster.failure-detector { heartbeat-interval = 500 ms, acceptable-heartbeat-pause"

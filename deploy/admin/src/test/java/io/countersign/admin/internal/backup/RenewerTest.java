@@ -3,7 +3,6 @@ package io.countersign.admin.internal.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.junit.jupiter.api.Tag;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.host.KeptReceipts;
 import io.countersign.admin.internal.host.NodeSettings;
@@ -37,6 +36,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -143,7 +143,11 @@ class RenewerTest {
   @CsvSource(
       delimiter = '#',
       quoteCharacter = '"',
-      value = {"*uname*) eval $1;; # stays on this host", "cat*) $1 | head -c 100;; # came back changed", "ls) ls | sed s/-r/-r9/;; # rolled back"})
+      value = {
+        "*uname*) eval $1;; # stays on this host",
+        "cat*) $1 | head -c 100;; # came back changed",
+        "ls) ls | sed s/-r/-r9/;; # rolled back"
+      })
   void aFaultyStoreGetsNoReceiptAndNothingIsDeleted(String fault, String problem) throws Exception {
     Renewer renewer = renewer();
     assertThat(renewer.renew(ring, NOW)).isEmpty();
@@ -163,15 +167,22 @@ class RenewerTest {
   @CsvSource(
       delimiter = '#',
       quoteCharacter = '"',
-      value = {"*uname*) sh -c $1;; # does not run its argument", "*uname*) echo host=vault; echo countersign@"
+      value = {
+        "*uname*) sh -c $1;; # does not run its argument",
+        "*uname*) echo host=vault; echo countersign@"
             + TestRing.COORDINATOR
-            + ".service;; # coordinator's host", "umask*) echo disk full >&2; exit 1;; # exits with 1 (disk full)", "cat*) $1; yes;; # came back changed", "ls) yes;; # longer than 1 MiB"})
+            + ".service;; # coordinator's host",
+        "umask*) echo disk full >&2; exit 1;; # exits with 1 (disk full)",
+        "cat*) $1; yes;; # came back changed",
+        "ls) yes;; # longer than 1 MiB"
+      })
   @Tag("slow")
   void aStoreWithAnyOtherFaultGetsNoReceipt(String fault, String problem) throws Exception {
     aFaultyStoreGetsNoReceiptAndNothingIsDeleted(fault, problem);
   }
 
   @Test
+  @Tag("slow")
   void aBackupWaitsForTheTokenAndThenNeedsItNoMore(@TempDir Path hsm, @TempDir Path restored)
       throws Exception {
     Path conf = folder().node(NODE).config();

@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -132,6 +133,7 @@ class StandbyWatchTest {
   }
 
   @Test
+  @Tag("slow")
   void aLostTokenIsReportedAndOnlyDelaysTheTakeover(@TempDir Path hsm) throws Exception {
     SoftToken soft = SoftToken.in(hsm);
     token = Optional.of(soft.choice());

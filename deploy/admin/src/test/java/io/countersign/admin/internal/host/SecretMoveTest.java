@@ -182,6 +182,7 @@ class SecretMoveTest {
   }
 
   @Test
+  @Tag("slow")
   void aRefusedMoveChangesNothingAndMakesNoKey() throws Exception {
     Optional<TokenChoice> token = token("a");
     Map<Path, String> plain = disk();
@@ -221,6 +222,7 @@ class SecretMoveTest {
   }
 
   @Test
+  @Tag("slow")
   void aLockedShareKeepsItsPassphraseAndALaterOneGetsTheNew() throws Exception {
     byte[] old = passphrase();
     Path share =

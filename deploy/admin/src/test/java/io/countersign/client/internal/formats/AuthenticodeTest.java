@@ -49,6 +49,7 @@ import org.bouncycastle.asn1.ASN1Encoding;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.cms.SignedData;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -265,6 +266,7 @@ class AuthenticodeTest {
   }
 
   @Test
+  @Tag("slow")
   void aDamagedFileIsRefusedBeforeTheRequestOrNotAtAll() throws IOException {
     Random random = new Random(1);
     for (String name : SAMPLES) {

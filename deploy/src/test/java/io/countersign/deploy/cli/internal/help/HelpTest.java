@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,7 @@ class HelpTest {
   }
 
   @Test
+  @Tag("slow")
   void suggestsSimilarCommandsAndOptions() throws Exception {
     assertThat(process(1, "aprove")).contains("unknown command 'aprove'", "Did you mean: approve");
     assertThat(process(1, "sing")).contains("Did you mean: sign?");
@@ -72,6 +74,7 @@ class HelpTest {
   }
 
   @Test
+  @Tag("slow")
   void bashCompletesASubcommand() throws Exception {
     Path script =
         Files.writeString(directory.resolve("completion"), process(0, "completion", "bash"));
