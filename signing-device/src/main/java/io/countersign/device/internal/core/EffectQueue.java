@@ -21,11 +21,33 @@ public final class EffectQueue {
   private static final int ENTRY_CHARS = 1024;
 
   private final Deque<Effect> waiting = new ArrayDeque<>();
+
+  /** The entries that no batch has taken, by step. */
+  private final Deque<List<LogEntry>> unwritten = new ArrayDeque<>();
+
   private int syncing;
   private int durable;
 
+  /**
+   * Adds one step's effects. Its entries share a batch if they fit into one, so that a crash keeps
+   * all or none: the end of a pause, for example, has an entry for each resumer.
+   */
   public void add(List<Effect> effects) {
     waiting.addAll(effects);
+    List<LogEntry> step = new ArrayList<>();
+    int chars = 0;
+    for (Effect effect : effects) {
+      if (effect instanceof Effect.Append append) {
+        int more = chars(append.entry());
+        if (step.isEmpty() || chars + more > BATCH_CHARS || step.size() == BATCH_ENTRIES) {
+          step = new ArrayList<>();
+          chars = 0;
+          unwritten.add(step);
+        }
+        step.add(append.entry());
+        chars += more;
+      }
+    }
   }
 
   /** Returns true if entries wait and no sync is running. Call it after {@link #release}. */
@@ -40,15 +62,13 @@ public final class EffectQueue {
       return batch;
     }
     int chars = 0;
-    int skip = durable;
-    for (Effect effect : waiting) {
-      if (effect instanceof Effect.Append append && skip-- <= 0) {
-        chars += chars(append.entry());
-        if (!batch.isEmpty() && (chars > BATCH_CHARS || batch.size() >= BATCH_ENTRIES)) {
-          break;
-        }
-        batch.add(append.entry());
+    while (!unwritten.isEmpty()) {
+      List<LogEntry> step = unwritten.element();
+      chars += step.stream().mapToInt(EffectQueue::chars).sum();
+      if (!batch.isEmpty() && (chars > BATCH_CHARS || batch.size() + step.size() > BATCH_ENTRIES)) {
+        break;
       }
+      batch.addAll(unwritten.remove());
     }
     syncing = batch.size();
     return batch;
@@ -84,6 +104,7 @@ public final class EffectQueue {
   public List<Effect> discardAll() {
     List<Effect> rest = List.copyOf(waiting);
     waiting.clear();
+    unwritten.clear();
     return rest;
   }
 

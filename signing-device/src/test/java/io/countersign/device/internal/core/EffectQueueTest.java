@@ -86,6 +86,16 @@ class EffectQueueTest {
   }
 
   @Test
+  void keepsTheEntriesOfOneStepInOneBatch() {
+    queue.add(Collections.nCopies(255, entry("x")));
+    queue.add(List.of(entry("first"), entry("second")));
+
+    assertThat(queue.nextBatch()).hasSize(255);
+    queue.synced();
+    assertThat(kinds(queue.nextBatch())).containsExactly("first", "second");
+  }
+
+  @Test
   void dividesWhatIsTooLongForOneBatch() {
     LogEntry longest =
         LogEntry.of("x", Map.of("text", "a".repeat(60_000), "more", "b".repeat(60_000)));
