@@ -96,7 +96,8 @@ public final class LyingDevice {
           return Behaviors.receive(SealedEnvelope.class)
               .onAnyMessage(
                   envelope -> {
-                    device.hear(context, envelope);
+                    Arrivals.open(device.opener, envelope)
+                        .ifPresent(one -> device.hear(context, one));
                     return Behaviors.same();
                   })
               .build();
@@ -111,8 +112,7 @@ public final class LyingDevice {
     return new Loot(other, other, InsecureTestPrimes.factor(InsecureTestPrimes.second()));
   }
 
-  private void hear(ActorContext<SealedEnvelope> context, SealedEnvelope envelope) {
-    EnvelopeOpener.Opened opened = opener.open(envelope);
+  private void hear(ActorContext<SealedEnvelope> context, EnvelopeOpener.Opened opened) {
     if (!(opened.message() instanceof DeviceProtocol question)) {
       return;
     }

@@ -2,6 +2,7 @@ package io.countersign.deploy.node;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import io.countersign.deploy.byzantine.Arrivals;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.wire.EnvelopeOpener;
@@ -42,11 +43,10 @@ final class HostileCoordinator {
           return Behaviors.receive(SealedEnvelope.class)
               .onAnyMessage(
                   message -> {
-                    EnvelopeOpener.Opened opened = opener.open(message);
                     // A message server's status is not a reply from its device.
-                    if (!(opened.message() instanceof ServerProtocol.ServerState)) {
-                      answers.add(opened);
-                    }
+                    Arrivals.open(opener, message)
+                        .filter(one -> !(one.message() instanceof ServerProtocol.ServerState))
+                        .ifPresent(answers::add);
                     return Behaviors.same();
                   })
               .build();

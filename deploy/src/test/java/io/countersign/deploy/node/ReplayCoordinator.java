@@ -2,6 +2,7 @@ package io.countersign.deploy.node;
 
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
+import io.countersign.deploy.byzantine.Arrivals;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.wire.EnvelopeOpener;
@@ -48,11 +49,10 @@ final class ReplayCoordinator {
           return Behaviors.receive(SealedEnvelope.class)
               .onAnyMessage(
                   message -> {
-                    EnvelopeOpener.Opened opened = opener.open(message);
                     // A message server's status is not a reply from its device.
-                    if (!(opened.message() instanceof ServerProtocol.ServerState)) {
-                      heard.add(new Heard(opened, message));
-                    }
+                    Arrivals.open(opener, message)
+                        .filter(one -> !(one.message() instanceof ServerProtocol.ServerState))
+                        .ifPresent(one -> heard.add(new Heard(one, message)));
                     return Behaviors.same();
                   })
               .build();
