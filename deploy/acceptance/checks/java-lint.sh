@@ -6,7 +6,7 @@
 # --list prints the sources that they would read.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
-passed=ad9aa5912c9bd4e54ebced3db28a81a99d345c60
+passed=f449395e8461b8a124dc390d23c42a0b5807f2b5
 
 has_passed_commit() { git cat-file -e "$passed^{commit}" 2>/dev/null || git fetch --quiet origin "$passed"; }
 files() { git -c core.quotePath=false ls-files --cached --others --exclude-standard -- "$@"; }
