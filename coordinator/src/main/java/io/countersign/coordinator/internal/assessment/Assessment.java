@@ -62,7 +62,7 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
     findings.addAll(BackupFindings.of(ring, shares));
     facts
         .receipts()
-        .flatMap(known -> BackupFindings.unconfirmed(ring, known))
+        .flatMap(known -> BackupFindings.unconfirmed(ring, shares, known))
         .ifPresent(findings::add);
     facts
         .receipts()

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
 import java.util.ArrayList;
@@ -51,7 +52,7 @@ final class BackupFindings {
   }
 
   /** Finds the copies that need no renewal, and may have no file. */
-  static Optional<Finding> unconfirmed(Ring ring, CopyReceipts receipts) {
+  static Optional<Finding> unconfirmed(Ring ring, Optional<Shares> shares, CopyReceipts receipts) {
     List<CopyState> copies =
         CopyState.best(ring).stream()
             .filter(copy -> copy.restorable() && !copy.renews())
@@ -60,8 +61,7 @@ final class BackupFindings {
     if (copies.isEmpty()) {
       return Optional.empty();
     }
-    List<Step> cure = new ArrayList<>();
-    copies.forEach(copy -> cure.add(seal(ring, copy.party(), "--copy", copy.id())));
+    List<Step> cure = new BackupFindings(ring, shares).sealing(copies);
     cure.add(Step.run("backup", "verify", "FILE").onlyIf("a file exists and is still unconfirmed"));
     String parties = Wording.list(copies.stream().map(CopyState::party).distinct().toList());
     return Optional.of(
@@ -71,6 +71,30 @@ final class BackupFindings {
             State.UNKNOWN,
             "unconfirmed for %s: no receipt says that a file exists".formatted(parties),
             cure));
+  }
+
+  /**
+   * Returns the steps that give listed copies their files. A device seals a copy only with the
+   * listed locks, so one whose cards have changed is listed again.
+   */
+  private List<Step> sealing(List<CopyState> copies) {
+    List<Step> steps = unlocking(copies.stream().map(CopyState::party).toList());
+    for (CopyState copy : copies) {
+      if (hasPresentLocks(ring.policy().custody().copy(copy.id()).orElseThrow())) {
+        steps.add(seal(ring, copy.party(), "--copy", copy.id()));
+      } else {
+        renewals.computeIfAbsent(options(copy), same -> new LinkedHashSet<>()).add(copy.party());
+      }
+    }
+    cure().stream().filter(step -> !steps.contains(step)).forEachOrdered(steps::add);
+    return steps;
+  }
+
+  private boolean hasPresentLocks(Custody.Copy copy) {
+    Ring.Party party = ring.party(copy.party()).orElseThrow();
+    return CopyEntries.draft(ring, party, copy.kind(), copy.need(), copy.custodians())
+        .locks()
+        .equals(copy.locks());
   }
 
   private static Step seal(Ring ring, String party, String... options) {
@@ -124,10 +148,9 @@ final class BackupFindings {
     renewals.computeIfAbsent(options, same -> new LinkedHashSet<>()).add(party);
   }
 
-  private List<Step> cure() {
-    List<String> parties = renewals.values().stream().flatMap(Set::stream).distinct().toList();
+  /** Returns the steps that bring the parties' locks up to date, since a copy keeps its lock. */
+  private List<Step> unlocking(List<String> parties) {
     List<Step> steps = new ArrayList<>();
-    // A copy keeps the lock that it was made with.
     shares.ifPresent(
         known -> {
           for (Ring.KeySet key : known.living()) {
@@ -139,6 +162,11 @@ final class BackupFindings {
             }
           }
         });
+    return steps;
+  }
+
+  private List<Step> cure() {
+    List<Step> steps = unlocking(renewals.values().stream().flatMap(Set::stream).toList());
     renewals.forEach(
         (options, names) ->
             steps.add(Cures.run("backup", names, options.toArray(String[]::new)).administered()));
