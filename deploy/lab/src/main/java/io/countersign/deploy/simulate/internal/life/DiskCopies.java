@@ -8,7 +8,10 @@ import io.countersign.deploy.simulate.internal.site.World;
 import io.countersign.deploy.simulate.internal.storage.SimulatedDisk;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.internal.backup.CopyReceipt;
+import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.log.Restoration;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -25,6 +28,7 @@ final class DiskCopies {
   private final Machines machines;
   private final LifeChecker checker;
   private final List<Backup> backups = new ArrayList<>();
+  private CopyReceipts receipts = CopyReceipts.NONE;
 
   /** The last restore in each device's log. */
   private final Map<String, Optional<Ticket>> tickets = new HashMap<>();
@@ -72,7 +76,17 @@ final class DiskCopies {
       world.trace().say(device.name(), "cannot seal its backup");
       return false;
     }
+    String signer = ring.inForce(Role.REQUESTER).get(0).name();
+    String receipt =
+        CopyReceipt.sign(
+            ring, listed.id(), "file", signer, world.known().identity(signer), world.now());
+    receipts = receipts.with(ring, List.of(receipt));
     return backups.add(new Backup(listed, content, shares));
+  }
+
+  /** Returns a receipt for each sealed backup. */
+  CopyReceipts receipts() {
+    return receipts;
   }
 
   /** Returns true if a directory has what a backup's entry says. */

@@ -67,7 +67,8 @@ final class Examiner {
         .flatMap(status -> locks.map(known -> new Facts.Reports(status, known, orders, promised)))
         .map(
             reports ->
-                new Facts(cast.machines().ring(), world.now(), Optional.of(reports), List.of()));
+                new Facts(cast.machines().ring(), world.now(), Optional.of(reports), List.of())
+                    .with(cast.copies().receipts()));
   }
 
   private void note(Finding finding) {
@@ -159,7 +160,7 @@ final class Examiner {
       case RECORD_UNFINISHED -> !cast.checker().promised(ring.sequence() + 1).isEmpty();
       case LOCK_BEHIND -> truth.ofAnyShare(truth::hasLockOfTooFewPeople);
       case EXPIRY -> truth.hasExpiredCard();
-      case BACKUP_DUE -> !truth.withoutBackup().isEmpty();
+      case BACKUP_DUE, BACKUP_UNCONFIRMED -> !truth.withoutBackup().isEmpty();
       default -> false;
     };
   }

@@ -102,6 +102,8 @@ final class Operator {
           cast.machines().dead().contains(subject);
       // What stops an order for good has a finding of its own, so every other must complete.
       case "it cannot go on" -> false;
+      // Every sealed backup has its receipt.
+      case "a file exists and is still unconfirmed" -> false;
       default -> throw cast.calls().broken("I9", "the cure", "asks whether " + condition);
     };
   }

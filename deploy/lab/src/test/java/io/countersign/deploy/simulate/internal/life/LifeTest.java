@@ -120,7 +120,7 @@ class LifeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {18, 1569})
+  @ValueSource(longs = {18, 1569, 600170}) // In the last, the sealing of a listed backup fails.
   @Tag("slow")
   void aRingWithoutADealerOutlastsItsLife(long seed) {
     assertThat(Life.runWithoutDealer(seed, null).broken()).isEmpty();
