@@ -252,6 +252,7 @@ export class MockRing {
     const asked = this.requests.get(id);
     if (part === 'release') return asked && this.#release(asked);
     if (asked && !visible(asked.view)) return undefined;
+    if (asked?.failure) return asked.failure;
     if (part === 'content') return asked?.content;
     if (evidence) this.#take(asked.view.people, evidence.split(' ').map(payloadOf));
     if (part === 'approval') for (const text of evidence.split(' ')) (asked.chains[payloadOf(text).device] ??= []).push(text);

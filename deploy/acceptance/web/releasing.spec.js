@@ -202,6 +202,9 @@ test('a further round names the first, and the lines of a checksum list that wer
   await open(round({ job: { ...JOB, run_id: '8', sha: '0'.repeat(40) } }));
   await choose(sums, ...listed);
   for (const text of ['0 of 4 lines', 'not completed for key release', 'another requester, repository or commit']) await sees(text);
+  first[0].failure = { status: 500, code: 'internal', detail: 'the journal failed' };
+  await open(round({ job: { ...JOB, run_id: '9' } }));
+  await sees('The previous round cannot be read for key release');
   await open(round({ after: '0'.repeat(32) }));
   await sees('The previous round cannot be verified');
 });

@@ -48,3 +48,9 @@ export async function ifWellFormed(read) {
     throw error;
   }
 }
+
+/** Returns true if the coordinator has no such item for this person. @param {unknown} error */
+export const isUnknown = (error) => error instanceof CallFailed && error.status === 404;
+
+/** Returns true if a request is outside the person's delegation. @param {unknown} error */
+export const isNotDelegated = (error) => error instanceof NotAllowed || (error instanceof CallFailed && error.message.startsWith('delegation:none'));

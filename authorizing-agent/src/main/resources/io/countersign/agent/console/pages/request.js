@@ -2,7 +2,7 @@
 // of a release, a set of files that are approved together, the page covers the whole release.
 import { unlocksOf } from '../core/change.js';
 import { inboxFor, principals } from '../core/delegating.js';
-import { CallFailed, CheckFailed, NotAllowed, check } from '../core/errors.js';
+import { CheckFailed, NotAllowed, check, isNotDelegated, isUnknown } from '../core/errors.js';
 import { RELEASE_CHECK } from '../core/release.js';
 import { serves } from '../core/rights.js';
 import { h } from '../ui/dom.js';
@@ -14,12 +14,6 @@ import { sheet } from './sheet.js';
 /** @import {Inbox} from '../core/inbox.js' */
 /** @import {Session} from '../core/session.js' */
 /** @import {Part} from './decision.js' */
-
-/** @param {unknown} error */
-const isUnknown = (error) => error instanceof CallFailed && error.status === 404;
-
-/** @param {unknown} error */
-const isNotDelegated = (error) => error instanceof NotAllowed || (error instanceof CallFailed && error.message.startsWith('delegation:none'));
 
 /** @param {import('./routes.js').Visit} visit */
 export async function requestPage(visit) {

@@ -1,6 +1,6 @@
 // Shows the previous round, the earlier release that this one follows, and says which lines of a checksum list are files signed there.
 import { checkLists } from '../core/checksums.js';
-import { CallFailed } from '../core/errors.js';
+import { CallFailed, isNotDelegated, isUnknown } from '../core/errors.js';
 import { keysOf, releaseTitle } from '../core/release.js';
 import { fill, h, safeText } from '../ui/dom.js';
 import { card, notice } from '../ui/parts.js';
@@ -17,13 +17,18 @@ const LISTED_LINES = 10;
 /** @param {Signed} signed */
 const sourceOf = ({ request, job }) => JSON.stringify([request.requester, job?.Repository, job?.Commit]);
 
-/** Returns the entries of the completed batches that the person may see, and warns of those not completed. @param {Session} session @param {Inbox} inbox @param {Signed[]} parts */
+/** Returns the entries of the completed batches that the person may see, and warns of those unreadable or not completed. @param {Session} session @param {Inbox} inbox @param {Signed[]} parts */
 async function readRound(session, inbox, parts) {
   /** @type {Wanted[]} */
   const signed = [];
+  /** @type {string[]} */
   const warnings = [];
   for (const { id, request } of parts) {
-    const asked = await inbox.describe(id).catch((error) => (error instanceof CallFailed ? null : Promise.reject(error)));
+    const asked = await inbox.describe(id).catch((error) => {
+      if (!(error instanceof CallFailed)) throw error;
+      if (!isUnknown(error) && !isNotDelegated(error)) warnings.push(`the previous round cannot be read for key ${request.key}: reload this page`);
+      return null;
+    });
     if (asked?.view.state === 'completed') {
       const keyFacts = keyFactsOf(session.ring, request, await review(session, asked, null, { withKey: true }));
       signed.push(...((await inbox.fetch(asked)).batch ?? []).map((entry) => ({ ...entry, ...keyFacts })));
