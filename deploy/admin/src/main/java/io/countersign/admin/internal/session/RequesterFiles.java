@@ -13,7 +13,9 @@ import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.deploy.tls.CardTls;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.http.HttpRequest;
+import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -98,12 +101,14 @@ public final class RequesterFiles {
     try (Session own = Session.open(folder)) {
       for (int i = 0; i < own.config().coordinators().size(); i++) {
         ClientConfig.Coordinator one = own.config().coordinators().get(i);
-        if (answers(
-                new CoordinatorConnection(
-                    one.name(),
-                    one.api().toString(),
-                    CardTls.pinnedBy(own.ring(), one.name(), Clock.systemUTC())))
-            && !answers(own.api().connections().connections().get(i))) {
+        if (probe(
+                    new CoordinatorConnection(
+                        one.name(),
+                        one.api().toString(),
+                        CardTls.pinnedBy(own.ring(), one.name(), Clock.systemUTC())),
+                    PROBE)
+                == Outcome.ANSWERED
+            && probe(own.api().connections().connections().get(i), PROBE) == Outcome.REJECTED) {
           return lost(
               folder,
               one.name()
@@ -115,12 +120,29 @@ public final class RequesterFiles {
     return Optional.empty();
   }
 
-  private static boolean answers(CoordinatorConnection line) throws InterruptedException {
+  /** The result of a call. A coordinator that is slow or has just stopped rejects nothing. */
+  enum Outcome {
+    ANSWERED,
+    REJECTED,
+    UNREACHED
+  }
+
+  static Outcome probe(CoordinatorConnection line, Duration timeout) throws InterruptedException {
     try {
-      byte[] unused = line.send("/v1/challenge", PROBE, HttpRequest.Builder::GET);
-      return true;
+      byte[] unused = line.send("/v1/challenge", timeout, HttpRequest.Builder::GET);
+      return Outcome.ANSWERED;
     } catch (ClientException e) {
-      return e.status() != 0;
+      if (e.status() != 0) {
+        return Outcome.ANSWERED;
+      }
+      for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+        if (cause instanceof HttpTimeoutException
+            || cause instanceof TimeoutException
+            || cause instanceof ConnectException) {
+          return Outcome.UNREACHED;
+        }
+      }
+      return Outcome.REJECTED;
     }
   }
 
@@ -133,8 +155,10 @@ public final class RequesterFiles {
   }
 
   /**
-   * Returns the steps that need one administrator less, because whoever asks with a card may not
-   * count. They end with new keys, since somebody may have the lost ones.
+   * Returns the steps that restore the requester from a backup, for a machine that was lost
+   * together with a card. They need one administrator fewer than {@link #cure}, where the approval
+   * of the person who asks may not count. They end with new keys, since somebody may have the lost
+   * ones.
    */
   private static List<Step> fromBackup(RingFolder folder, Optional<String> name) {
     List<String> restore =
