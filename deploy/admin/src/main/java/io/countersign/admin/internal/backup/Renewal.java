@@ -187,13 +187,17 @@ public final class Renewal {
       return Optional.empty();
     }
     try {
-      Ring ring = SiteApprovers.in(folder).ring();
-      return Renewer.nodes(folder, ring).stream()
-          .findFirst()
-          .flatMap(node -> finding(folder, ring, node));
+      return finding(folder, SiteApprovers.in(folder).ring());
     } catch (IOException | AdminException | ConfigException | EvidenceException damagedNode) {
       return Optional.empty(); // The checks of the node's files name the damage.
     }
+  }
+
+  /** Like {@link #finding(RingFolder)}, for a caller that has the newest records. */
+  public static Optional<Finding> finding(RingFolder folder, Ring ring) {
+    return Renewer.nodes(folder, ring).stream()
+        .findFirst()
+        .flatMap(node -> finding(folder, ring, node));
   }
 
   private static Optional<Finding> finding(RingFolder folder, Ring ring, String node) {

@@ -49,10 +49,10 @@ public record SitePause(String device, PauseFile file, Ticker ticker) {
         listener);
   }
 
-  /** Returns a finding for each paused device on this machine. */
-  public static List<Finding> findings(RingFolder folder) {
+  /** Returns a finding for each paused device among this machine's nodes. */
+  public static List<Finding> findings(RingFolder folder, List<NodeConfig> nodes) {
     boolean packaged = folder.path().startsWith(SystemPlace.PACKAGED.home());
-    return RingHome.nodes(folder, Listener.SILENT).stream()
+    return nodes.stream()
         .filter(node -> node.part() instanceof NodeConfig.DevicePart)
         .map(SitePause::of)
         .flatMap(

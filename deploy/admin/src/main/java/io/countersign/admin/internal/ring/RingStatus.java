@@ -91,7 +91,7 @@ public record RingStatus(
         PauseFindings.inForce(facts.pauses()),
         reports.signs().orElse(Signs.NONE).deviceTokens(),
         UnfinishedChange.addTo(Assessment.of(facts), folder, session.api())
-            .with(LocalFindings.of(folder))
+            .with(LocalFindings.of(folder, session.ring()))
             .with(MixedFormats.find(session.ring(), session.api())));
   }
 

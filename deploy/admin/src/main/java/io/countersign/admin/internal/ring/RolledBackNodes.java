@@ -9,8 +9,6 @@ import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.coordinator.internal.assessment.Wording;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
-import io.countersign.deploy.config.NodeConfigReader;
-import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.log.LogArchive;
@@ -37,11 +35,10 @@ public final class RolledBackNodes {
 
   private RolledBackNodes() {}
 
-  static List<Finding> of(RingFolder folder) {
+  static List<Finding> of(List<NodeConfig> nodes) {
     List<Finding> found = new ArrayList<>();
-    for (String node : folder.nodeNames()) {
+    for (NodeConfig config : nodes) {
       try {
-        NodeConfig config = NodeConfigReader.read(folder.node(node).config());
         if (mentionsRollback(config.log())) {
           finding(config, RingHome.ringOf(config)).ifPresent(found::add);
         }
