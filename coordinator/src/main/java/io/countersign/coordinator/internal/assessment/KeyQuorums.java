@@ -59,7 +59,7 @@ final class KeyQuorums {
     return blocked;
   }
 
-  /** Returns true if the record has enough approvers for a request at t devices. */
+  /** Returns true if the ring's configuration lists enough approvers for a request at t devices. */
   boolean isStaffed(SampleRequest request) {
     return shares.holders(key).stream().filter(one -> spareOnRecord(request, one) >= 0).count()
         >= key.record().threshold();
@@ -76,7 +76,10 @@ final class KeyQuorums {
     return request.count(roster, names, any -> true) - ring.quorum(key, device);
   }
 
-  /** Returns a device's approvers beyond its quorum and its lock's, for the best placed request. */
+  /**
+   * Returns how many approvers a device can lose and still both approve and unlock its share, for
+   * the requester with the best margin.
+   */
   int spare(String device) {
     return spare(best, device, usable);
   }
@@ -99,8 +102,9 @@ final class KeyQuorums {
   }
 
   /**
-   * Returns the margin that nodes and cards give. If the key {@link #isBlocked}, the cause is the
-   * ring's configuration, so every approver counts and no node is reported as the cause.
+   * Returns the key's margin, given the nodes that are up and the cards that are valid. If the key
+   * {@link #isBlocked}, every approver counts here, so that callers do not blame a node for a fault
+   * of the configuration.
    */
   Margin margin() {
     return marginAt(shares.holders(key, Share.USABLE::equals));

@@ -36,8 +36,9 @@ public final class CaUpkeep {
   }
 
   /**
-   * Moves the entries beside an embedded journal into the shared database. A coordinator that was
-   * given a database calls it whenever it starts to serve.
+   * Moves the CA's entries from local files, which lie beside the coordinator's journal of
+   * requests, into PostgreSQL. A coordinator that uses PostgreSQL calls it whenever it starts to
+   * serve.
    */
   public void adopt(Path journal) {
     threads
@@ -75,8 +76,8 @@ public final class CaUpkeep {
   /**
    * Archives certificates from now on, once they have been expired for a time. Call it once.
    *
-   * @param shared present for a coordinator with a database, which may not write until {@link
-   *     #adopt}
+   * @param shared knows which coordinators have each archive file, if they share PostgreSQL.
+   *     Archiving then waits for {@link #adopt}
    * @param outcome takes the cause of each run's failure, or the empty text
    */
   public void archive(

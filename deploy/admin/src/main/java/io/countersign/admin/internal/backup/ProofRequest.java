@@ -19,8 +19,8 @@ import java.util.List;
 
 /**
  * The file that asks people to help with a {@link Proof}, a test decryption of backups. Their cards
- * answer with pieces of the backups' keys. A card's part in opening a locked share is sent as one
- * more piece.
+ * answer with pieces of the backups' keys. A backup may hold a key share that cards have locked;
+ * the answer then also has this card's contribution to unlocking it.
  *
  * @param proof the request for the pieces of the backups' keys
  * @param locks the locks inside the backups; empty until those are decrypted
@@ -85,7 +85,7 @@ public record ProofRequest(int v, Release.Request proof, List<Lock> locks)
               .formatted(lock.group().key(), lock.group().device()));
     }
     lines.add(
-        "The machine that asks sees all of that, and no log records it. Never answer one person for as many devices as it takes to sign.");
+        "The machine that asks sees all of that, and no log records it. One person who proves enough devices could sign alone, so do not help anybody with that many.");
     return lines;
   }
 

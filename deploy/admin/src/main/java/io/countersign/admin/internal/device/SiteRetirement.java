@@ -95,8 +95,9 @@ record SiteRetirement(Ring ring, List<String> leaving, List<String> down) {
   }
 
   /**
-   * Revokes a node without cards. The device's own machines serve until it departs, and their node
-   * goes with them.
+   * Revokes an approvers' node if it holds no cards, and returns a notice if it must stay. The
+   * cards of the leaving device's machine approvers call for no notice: they serve until the device
+   * departs, and their node is revoked then.
    */
   private Optional<String> retireApprovers(RingChange change, String node) {
     List<String> cards = new ArrayList<>(RingSites.cardsAt(ring, node));

@@ -49,7 +49,9 @@ public final class HostRebuild {
   /**
    * The work left to the caller, who may be root.
    *
-   * @param request the text of the request for the administrator; empty after the record
+   * @param request the text of the request for the administrator; empty once the ring lists the new
+   *     keys
+   * @param words the check words by which the administrator recognises that request
    * @param start the nodes that must run
    * @param replaced the nodes that must never start again
    * @param next the further steps, in words
@@ -119,7 +121,8 @@ public final class HostRebuild {
     }
     RebuildRequest request = RebuildRequest.of(ring, requests, SoftwareHash.ofThisProcess().hex());
     PrivateFiles.replace(storage(), request.text());
-    if (!folder.exists()) { // The second part then needs no fingerprint.
+    // With record 0 stored, the operator need not give the ring's fingerprint again to finish.
+    if (!folder.exists()) {
       PrivateFiles.folder(folder.path());
       PrivateFiles.create(folder.record(), welcome.records().get(0));
     }

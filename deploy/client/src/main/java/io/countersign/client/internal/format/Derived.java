@@ -7,8 +7,8 @@ import java.util.Map;
 /**
  * The bytes to sign and the parameters that a format derives from a file.
  *
- * @param parameters those that went into the bytes, and facts that were read from the file. A true
- *     subject has exactly these
+ * @param parameters those that went into the bytes, and facts that were read from the file. A
+ *     request for this file must state exactly these
  */
 public record Derived(ToBeSigned toBeSigned, Map<String, String> parameters) {
   public Derived {

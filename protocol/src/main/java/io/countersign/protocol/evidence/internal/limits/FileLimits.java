@@ -49,7 +49,10 @@ public record FileLimits(FormatGroup group, Compare compare, List<String> rules)
                     limits.permitted()));
   }
 
-  /** A change is compared with the present limits before its numbers are validated. */
+  /**
+   * Returns the constant with a number from 1, or empty if there is none. A proposed change gets
+   * here before its numbers are validated.
+   */
   private static <T> Optional<T> numbered(T[] all, Optional<Integer> number) {
     return number.filter(n -> n >= 1 && n <= all.length).map(n -> all[n - 1]);
   }
@@ -78,7 +81,7 @@ public record FileLimits(FormatGroup group, Compare compare, List<String> rules)
     };
   }
 
-  /** Returns true if a subject's parameters have a permitted value. */
+  /** Returns true if the namespace or fingerprint in a request's format parameters is permitted. */
   public boolean permits(Map<String, String> parameters) {
     String name = group == FormatGroup.SSHSIG ? NAMESPACE : FINGERPRINT;
     return rules.isEmpty() || rules.contains(name + ":" + parameters.getOrDefault(name, ""));
