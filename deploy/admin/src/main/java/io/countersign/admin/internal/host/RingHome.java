@@ -16,10 +16,10 @@ import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -139,17 +139,7 @@ public record RingHome(Path home, String ring, Listener listener) {
   /** Ends a supervised node, so that the supervisor starts it again. */
   public void restart(String name) throws IOException {
     NodeProcess process = new NodeProcess(node(name));
-    if (process.sharesProcess()) {
-      process.kill();
-    } else {
-      process.alive().ifPresent(RingHome::end);
-    }
+    NodeStop.stop(process, Duration.ofSeconds(8));
     process.release();
-  }
-
-  /** Kills a process that outlives its SIGTERM, since it would go on with its former settings. */
-  private static void end(ProcessHandle process) {
-    process.destroy();
-    process.onExit().completeOnTimeout(process, 8, TimeUnit.SECONDS).join().destroyForcibly();
   }
 }

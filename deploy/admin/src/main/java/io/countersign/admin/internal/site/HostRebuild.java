@@ -3,6 +3,7 @@ package io.countersign.admin.internal.site;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.host.NodeStop;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.join.Installation;
 import io.countersign.admin.internal.join.Welcome;
@@ -25,11 +26,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -37,7 +38,7 @@ import java.util.stream.Stream;
  * and {@link #finish} installs the nodes once a record lists those keys. Both can be repeated.
  */
 public final class HostRebuild {
-  private static final long EXIT_SECONDS = 10;
+  private static final Duration EXIT_WAIT = Duration.ofSeconds(10);
 
   private final Path home;
   private final Installation installation;
@@ -210,15 +211,9 @@ public final class HostRebuild {
    */
   private void setAside(RingFolder.NodeFolder old) throws IOException {
     if (Files.exists(old.path())) {
-      new NodeProcess(old)
-          .find()
-          .ifPresent(
-              process ->
-                  process
-                      .onExit()
-                      .completeOnTimeout(process, EXIT_SECONDS, TimeUnit.SECONDS)
-                      .join()
-                      .destroy());
+      NodeProcess node = new NodeProcess(old);
+      node.find().ifPresent(process -> NodeStop.awaitExit(process, EXIT_WAIT));
+      NodeStop.stop(node, EXIT_WAIT);
       Path remains = storage().resolveSibling(old.name() + ".remains-" + ring.sequence());
       PrivateFiles.move(old.path(), remains);
       listener.progress("what was left of " + old.name() + " is kept in " + remains);

@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.update;
 
+import io.countersign.admin.internal.host.NodeStop;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
@@ -8,15 +9,13 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
 /** A node that runs as a process of this machine. */
 record LocalNode(Ring.Party party, RingFolder.NodeFolder folder) implements SupervisedNode {
-  private static final int STOP_SECONDS = 20;
+  private static final Duration STOP_GRACE = Duration.ofSeconds(20);
 
   private record LocalProcess(ProcessHandle handle) implements Instance {
     @Override
@@ -47,19 +46,9 @@ record LocalNode(Ring.Party party, RingFolder.NodeFolder folder) implements Supe
 
   /** Ends the node's process with SIGTERM and, if that takes too long, SIGKILL. */
   @Override
-  public void stop() throws IOException, InterruptedException {
+  public void stop() throws IOException {
     NodeProcess node = new NodeProcess(folder);
-    Optional<ProcessHandle> process = node.find();
-    if (node.sharesProcess()) {
-      node.kill();
-    } else if (process.isPresent()) {
-      process.get().destroy();
-      try {
-        process.get().onExit().get(STOP_SECONDS, TimeUnit.SECONDS);
-      } catch (TimeoutException | ExecutionException e) {
-        process.get().destroyForcibly();
-      }
-    }
+    NodeStop.stop(node, STOP_GRACE);
     if (!node.held()) {
       node.release(); // The supervisor may have given up.
     }
