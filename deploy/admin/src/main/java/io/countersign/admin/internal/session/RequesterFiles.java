@@ -2,6 +2,7 @@ package io.countersign.admin.internal.session;
 
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
+import io.countersign.client.internal.http.WebClient;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.coordinator.internal.assessment.FindingCause;
@@ -15,7 +16,6 @@ import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.http.HttpRequest;
-import java.net.http.HttpTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -101,14 +100,12 @@ public final class RequesterFiles {
     try (Session own = Session.open(folder)) {
       for (int i = 0; i < own.config().coordinators().size(); i++) {
         ClientConfig.Coordinator one = own.config().coordinators().get(i);
-        if (probe(
-                    new CoordinatorConnection(
-                        one.name(),
-                        one.api().toString(),
-                        CardTls.pinnedBy(own.ring(), one.name(), Clock.systemUTC())),
-                    PROBE)
-                == Outcome.ANSWERED
-            && probe(own.api().connections().connections().get(i), PROBE) == Outcome.REJECTED) {
+        CoordinatorConnection anonymous =
+            new CoordinatorConnection(
+                one.name(),
+                one.api().toString(),
+                CardTls.pinnedBy(own.ring(), one.name(), Clock.systemUTC()));
+        if (isRejected(own.api().connections().connections().get(i), anonymous)) {
           return lost(
               folder,
               one.name()
@@ -118,6 +115,16 @@ public final class RequesterFiles {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns true if the coordinator ends the requester's call, and then answers one without a
+   * certificate. In that order, a coordinator that dies during the first call does not count.
+   */
+  static boolean isRejected(CoordinatorConnection requester, CoordinatorConnection anonymous)
+      throws InterruptedException {
+    return probe(requester, PROBE) == Outcome.REJECTED
+        && probe(anonymous, PROBE) == Outcome.ANSWERED;
   }
 
   /** The result of a call. A coordinator that is slow or has just stopped rejects nothing. */
@@ -136,9 +143,7 @@ public final class RequesterFiles {
         return Outcome.ANSWERED;
       }
       for (Throwable cause = e; cause != null; cause = cause.getCause()) {
-        if (cause instanceof HttpTimeoutException
-            || cause instanceof TimeoutException
-            || cause instanceof ConnectException) {
+        if (WebClient.isSilence(cause) || cause instanceof ConnectException) {
           return Outcome.UNREACHED;
         }
       }

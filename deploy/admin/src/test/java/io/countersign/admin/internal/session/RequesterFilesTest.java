@@ -3,6 +3,7 @@ package io.countersign.admin.internal.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.admin.internal.session.RequesterFiles.Outcome;
+import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,8 +11,11 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RequesterFilesTest {
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -39,6 +43,33 @@ class RequesterFilesTest {
       new Thread(() -> alert(server)).start();
       assertThat(probe(server.getLocalPort(), Duration.ofMinutes(1))).isEqualTo(Outcome.REJECTED);
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anEndedCallIsARejectionOnlyIfTheCoordinatorOutlivesIt(boolean outlives) throws Exception {
+    CoordinatorConnection unused =
+        new CoordinatorConnection("coordinator", "127.0.0.1:1", SSLContext.getDefault());
+    ClientException closed = new ClientException("unreachable", 0, "connection closed");
+    AtomicBoolean running = new AtomicBoolean(true);
+    CoordinatorConnection.Relay requester =
+        (target, timeout, method) -> {
+          running.set(outlives);
+          throw closed;
+        };
+    CoordinatorConnection.Relay anonymous =
+        (target, timeout, method) -> {
+          if (!running.get()) {
+            throw closed;
+          }
+          return new byte[0];
+        };
+
+    assertThat(
+            RequesterFiles.isRejected(
+                new CoordinatorConnection(unused, requester),
+                new CoordinatorConnection(unused, anonymous)))
+        .isEqualTo(outlives);
   }
 
   private static void alert(ServerSocket server) {

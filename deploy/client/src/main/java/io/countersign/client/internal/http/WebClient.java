@@ -82,7 +82,8 @@ public final class WebClient {
     }
   }
 
-  private static boolean isSilence(@Nullable Throwable failure) {
+  /** Returns true if a timeout caused the failure. */
+  public static boolean isSilence(@Nullable Throwable failure) {
     return failure instanceof HttpTimeoutException
         || failure instanceof TimeoutException
         || (failure != null && isSilence(failure.getCause()));
