@@ -184,6 +184,20 @@ test('one key that demands comparison holds up the whole approval', async () => 
   assert.equal(await canApprove(), false);
 });
 
+test('a part whose list is missing is named, and is not approved with the others', async () => {
+  const parts = release();
+  parts[1].content = undefined;
+  await open(parts[0]);
+  await sees('No document came with the request for key code');
+  await choose(...FILES.release);
+  await sees('Your copies match 2 of 2');
+  await sees('You cannot approve the part for key code');
+  await press(page, 'Approve');
+  await press(page, 'Sign the approval');
+  await sees('You approved the part for key release');
+  assert.deepEqual(decided(), [parts[0].id]);
+});
+
 test('a further round names the first, and the lines of a checksum list that were signed there', async () => {
   const first = release();
   for (const { view } of first) view.state = 'completed';
@@ -205,6 +219,9 @@ test('a further round names the first, and the lines of a checksum list that wer
   first[0].failure = { status: 500, code: 'internal', detail: 'the journal failed' };
   await open(round({ job: { ...JOB, run_id: '9' } }));
   await sees('The previous round cannot be read for key release');
+  first[0].failure = { status: 404, code: 'unknown', detail: 'no such request' };
+  await open(round({ job: { ...JOB, run_id: '10' } }));
+  await sees('does not show you that round for key release');
   await open(round({ after: '0'.repeat(32) }));
   await sees('The previous round cannot be verified');
 });

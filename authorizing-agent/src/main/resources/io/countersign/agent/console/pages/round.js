@@ -17,16 +17,23 @@ const LISTED_LINES = 10;
 /** @param {Signed} signed */
 const sourceOf = ({ request, job }) => JSON.stringify([request.requester, job?.Repository, job?.Commit]);
 
-/** Returns the entries of the completed batches that the person may see, and warns of those unreadable or not completed. @param {Session} session @param {Inbox} inbox @param {Signed[]} parts */
+/**
+ * Returns the entries of the completed batches, warnings of those unreadable or not completed, and the batches that the person is not shown.
+ * @param {Session} session @param {Inbox} inbox @param {Signed[]} parts
+ */
 async function readRound(session, inbox, parts) {
   /** @type {Wanted[]} */
   const signed = [];
   /** @type {string[]} */
   const warnings = [];
-  for (const { id, request } of parts) {
+  /** @type {Signed[]} */
+  const hidden = [];
+  for (const part of parts) {
+    const { id, request } = part;
     const asked = await inbox.describe(id).catch((error) => {
       if (!(error instanceof CallFailed)) throw error;
-      if (!isUnknown(error) && !isNotDelegated(error)) warnings.push(`the previous round cannot be read for key ${request.key}: reload this page`);
+      if (isUnknown(error) || isNotDelegated(error)) hidden.push(part);
+      else warnings.push(`the previous round cannot be read for key ${request.key}: reload this page`);
       return null;
     });
     if (asked?.view.state === 'completed') {
@@ -36,7 +43,7 @@ async function readRound(session, inbox, parts) {
       warnings.push(`the previous round is not completed for key ${request.key}`);
     }
   }
-  return { signed, warnings };
+  return { signed, warnings, hidden };
 }
 
 /** @param {Awaited<ReturnType<typeof checkLists>>[number]} list */
@@ -48,7 +55,7 @@ function listNotice({ name, count, unverified }) {
 
 /** @param {Session} session @param {Inbox} inbox @param {Rounds} release @param {Wanted[]} entries those of this round */
 export async function previousRound(session, inbox, { after, previous, parts }, entries) {
-  const { signed, warnings } = await readRound(session, inbox, previous?.parts ?? []);
+  const { signed, warnings, hidden } = await readRound(session, inbox, previous?.parts ?? []);
   if (!previous) warnings.push('the previous round cannot be verified: the coordinator does not give exactly its parts');
   else if (sourceOf(previous.parts[0]) !== sourceOf(parts[0])) warnings.push('the previous round has another requester, repository or commit');
   const lists = h('div', { class: 'stack', 'aria-live': 'polite' });
@@ -57,7 +64,8 @@ export async function previousRound(session, inbox, { after, previous, parts }, 
   return {
     warnings,
     element: card('Previous round', h('p', {}, 'The requester says that this follows release ', h('code', {}, after.slice(0, 12)),
-      previous && [': ', h('a', { href: `#/timeline/${previous.parts[0].id}` }, safeText(releaseTitle(previous))), `, with ${keysOf(previous.parts)}`], '.'), lists),
+      previous && [': ', h('a', { href: `#/timeline/${previous.parts[0].id}` }, safeText(releaseTitle(previous))), `, with ${keysOf(previous.parts)}`], '.'),
+    hidden.length > 0 && notice('info', `The coordinator does not show you that round for ${keysOf(hidden)}`, 'Its files may not have been signed.'), lists),
     /** Checks the lists among the approver's files. Several choices add up. @param {File[]} files @param {import('../core/digest.js').Watch} watch */
     async compare(files, watch) {
       const found = await checkLists([...copies, ...files], entries, signed, watch);

@@ -4,6 +4,7 @@ import { fromHex } from '../core/bytes.js';
 import { needsCopy } from '../core/copy.js';
 import { spkiOf } from '../core/der.js';
 import { hashOf } from '../core/digest.js';
+import { keysOf } from '../core/release.js';
 import { weakest } from '../core/seen.js';
 import { fileOf } from '../core/subject.js';
 import { hashWords } from '../core/words.js';
@@ -111,6 +112,7 @@ export function signedFacts(ring, { id, request, follows }) {
  */
 export function checks(ring, all, described, further) {
   const [{ request, job }] = all;
+  const lacking = all.filter(({ content }) => !content);
   const chains = all.flatMap(({ follows }) => Object.entries(follows)).filter(([, names]) => names.length > 0)
     .map(([device, names]) => `At ${device}, yours follows the approval of ${names.map((name) => member(ring, name)).join(', then ')}`);
   /** @type {(text: string, tone?: string) => HTMLElement} */
@@ -119,7 +121,8 @@ export function checks(ring, all, described, further) {
     line(`The ring’s records are genuine, up to number ${ring.sequence}`),
     line(job ? `The CI system identifies this job as requester ${request.requester}` : `Requester ${request.requester} signed this name, key and digest`),
     further && line(further),
-    all.every(({ content }) => content) ? line('The enclosed bytes have the signed digest') : line('No document came with the request', 'warn'),
+    lacking.length < all.length && line('The enclosed bytes have the signed digest'),
+    lacking.length > 0 && line(`No document came with the request${all.length > 1 ? ` for ${keysOf(lacking)}` : ''}`, 'warn'),
     fileOf(request).format && line('Only your own copy shows which file the signed bytes were made from', 'info'),
     [...new Set(chains)].map((text) => line(text)),
     described && !['text', 'binary', 'batch', 'grant'].includes(described.kind) && line('The console’s server describes its content', 'info'));

@@ -80,6 +80,7 @@ final class PreviousRound {
     if (!source(first).equals(source(batches.release().parts().get(0)))) {
       lines.addAll(Review.warningRows("that round has another requester, repository or commit"));
     }
+    lines.addAll(hidden(batches.previous(), earlier));
     List<Entry> signed = new ArrayList<>();
     for (Approver.VerifiedRequest batch : earlier) {
       if (batch.shown().view().state().equals(RequestView.COMPLETED)) {
@@ -101,6 +102,21 @@ final class PreviousRound {
       }
     }
     return lines;
+  }
+
+  /**
+   * Names the batches that the person is not shown. That is no warning, because it is usual for a
+   * key outside their rights.
+   */
+  private static List<String> hidden(
+      List<SignedRequest> all, List<Approver.VerifiedRequest> shown) {
+    return all.stream()
+        .filter(part -> shown.stream().noneMatch(one -> one.signed().id().equals(part.id())))
+        .map(
+            part ->
+                "          the coordinator does not show you its batch for key %s, which may be unsigned"
+                    .formatted(part.request().key()))
+        .toList();
   }
 
   private static List<String> source(SignedRequest batch) {

@@ -327,7 +327,11 @@ class ReleaseSheetTest {
             "after     release " + after + ": files from",
             "not completed",
             "checksums 1 of 5 lines")
-        .contains("line 2 is not", "line 3 is not", "line 4 is not", "line 5 is not");
+        .contains("line 2 is not", "line 3 is not", "line 4 is not", "line 5 is not")
+        .doesNotContain("does not show you");
+
+    server.answers.remove(path(before.get(2)));
+    assertThat(sheet(second.get(0))).contains("does not show you its batch for key main");
 
     server.put(path(second.get(0)) + "/release", new ReleaseView(texts(second), texts(second)));
     assertThat(sheet(second.get(0))).contains("cannot be verified").doesNotContain("checksums");
