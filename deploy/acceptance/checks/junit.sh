@@ -2,7 +2,7 @@
 # The README's test command, as CI runs it beside a scenario. The checkout is built, so Maven leaves the jars as they are.
 #
 #   junit.sh              mvn verify
-#   junit.sh full         also the tests that are tagged slow
+#   junit.sh slow         only the tests that are tagged slow
 #   junit.sh newest-jdk   mvn verify on a copy of the sources, under the newest JDK in /usr/lib/jvm, or conda-forge's if none is 25 or later
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
@@ -19,7 +19,7 @@ installed_jdks() {
 options=()
 case "$*" in
   '') ;;
-  full) options=(-Pfull) ;;
+  slow) options=(-Pfull -Dgroups=slow) ;;
   newest-jdk)
     read -r version JAVA_HOME < <(installed_jdks | sort -rn) || version=0
     if [ "$version" -lt 25 ]; then
@@ -34,7 +34,7 @@ case "$*" in
     git ls-files -z --cached --others --exclude-standard | tar -c --ignore-failed-read --null -T - | tar -x -C "$copy"
     cd "$copy"
     ;;
-  *) echo "usage: junit.sh [full | newest-jdk]" >&2 && exit 2 ;;
+  *) echo "usage: junit.sh [slow | newest-jdk]" >&2 && exit 2 ;;
 esac
 # Each further JVM would compile the same code again. The scenarios still verify classes.
 # Its several JVMs would otherwise starve the scenario, whose nodes have deadlines.
