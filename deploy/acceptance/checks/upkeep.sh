@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Follows back-up-and-restore.md at three sites with locked keys. Two refreshes pass with no backup command. Two sites are then destroyed,
-# and come back from the files that had left their hosts by themselves. It counts a year's commands and approvals.
+# and come back from the files that had left their hosts by themselves. The restored ring refreshes again. It counts a year's commands and approvals.
 # Needs root, and `mvn -Pdist -DskipTests package`.
 # shellcheck source=../library/sites.sh
 . "$(dirname "$0")/../library/sites.sh"
@@ -27,5 +27,7 @@ lose_and_restore fra ams
 confirm_restore fra ams
 unlock_main
 check_restore
+refresh_all ada
+await_renewed
 require_followed
 count_the_year
