@@ -70,6 +70,7 @@ start_command_server() {
   export LAUNCHER=${LAUNCHER:-$countersign} CS=$scenarios/command.sh COMMAND_SERVER=$work/commands COMMAND_DIRECTORY=$work/step
   local checkout=${LAUNCHER%/deploy/bin/countersign}
   mkdir "$COMMAND_SERVER" 2>/dev/null || return 0
+  [ -d "$root/deploy/target/test-classes" ] || fail "the tests are not compiled: run 'mvn -DskipTests package' first"
   mkfifo "$COMMAND_SERVER/calls"
   install -D -t "$COMMAND_SERVER/classes/io/countersign/deploy/cli" "$root"/deploy/target/test-classes/io/countersign/deploy/cli/CommandServer{,\$Redirect}.class
   (
