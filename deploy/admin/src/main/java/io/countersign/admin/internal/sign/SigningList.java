@@ -19,6 +19,8 @@ import java.util.Optional;
  * @param to the directory of the results
  * @param consoles the addresses at which people approve
  * @param after the file that holds the id of the previous round
+ * @param signedPaths true if each request names its file's directory below {@code from}
+ * @param oneEvidenceFile true if one file holds the evidence of the whole release
  */
 public record SigningList(
     Path file,
@@ -27,6 +29,8 @@ public record SigningList(
     Path evidence,
     List<String> consoles,
     Optional<Path> after,
+    boolean signedPaths,
+    boolean oneEvidenceFile,
     List<Rule> rules) {
 
   /**

@@ -36,7 +36,8 @@ import java.util.stream.Stream;
 /** Reads a {@link SigningList} from HOCON, and refuses any setting that would have no effect. */
 final class SigningListReader {
   private static final List<String> SETTINGS =
-      List.of("from", "to", "evidence", "console", "after", "sign");
+      List.of(
+          "from", "to", "evidence", "one-evidence-file", "signed-paths", "console", "after", "sign");
   private static final List<String> OF_EVERY_RULE = List.of("files", "as", "key", "scheme", "hash");
   private static final Set<String> FLAGS =
       Set.of("pem", "no-attributes", "add-signature", "binary", "bundle");
@@ -67,6 +68,8 @@ final class SigningListReader {
         evidence(root),
         values(root, "console").stream().map(this::console).toList(),
         path(root, "after").map(other -> receiptOf(other, root)),
+        flag(root, "signed-paths").isPresent(),
+        flag(root, "one-evidence-file").isPresent(),
         rules);
   }
 
