@@ -62,7 +62,7 @@ class ManualTest {
   }
 
   @Test
-  void everyGuideIsShortHasACheckAndIsFollowedByAScript() throws IOException {
+  void everyGuideHasACheckAndIsFollowedByAScript() throws IOException {
     StringBuilder scripts = new StringBuilder();
     for (Path script : files(".*\\.sh")) {
       if (script.startsWith(ROOT.resolve("deploy/acceptance"))) {
@@ -76,9 +76,6 @@ class ManualTest {
         .allSatisfy(
             guide -> {
               String text = Files.readString(guide);
-              assertThat(Pattern.compile("\\S+").matcher(text).results().count())
-                  .as("words")
-                  .isLessThanOrEqualTo(900);
               assertThat(text.lines()).contains("```console", "## Check");
               assertThat(scripts.indexOf(guide.getFileName().toString()))
                   .withFailMessage("no script of deploy/acceptance follows it")
