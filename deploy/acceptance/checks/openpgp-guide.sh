@@ -7,6 +7,8 @@
 . "$(dirname "$0")/../library/page.sh"
 
 countersign() { cs "$@"; }
+# Ends the page's loop of approvers if a command fails.
+undo() { rm -f "$work/step/approving"; }
 mkdir "$work/step"
 cd "$work/step"
 COUNTERSIGN_HOME=$PWD/home
