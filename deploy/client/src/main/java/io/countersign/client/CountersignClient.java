@@ -1,5 +1,6 @@
 package io.countersign.client;
 
+import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Grants;
 import io.countersign.client.internal.PendingFile;
@@ -9,6 +10,7 @@ import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.SigningOperation;
 import io.countersign.client.internal.StagedFile;
+import io.countersign.client.internal.cms.TimestampRetries;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.client.internal.openpgp.KeyCertificates;
@@ -178,6 +180,7 @@ public final class CountersignClient implements AutoCloseable {
     access.refresh();
     SigningKey ringKey = new KeyCertificates(access).forFormat(key, format.name());
     FormatSigning signing = new FormatSigning(format, ringKey, input, Instant.now());
+    TimestampRetries retries = new TimestampRetries(Deadline.after(wait), line -> {});
     PreparedRequest pending =
         PreparedRequest.open(
             access,
@@ -186,7 +189,10 @@ public final class CountersignClient implements AutoCloseable {
             signing::subject,
             time -> {
               Prepared first = signing.prepare(time);
-              signing.rehearse(output.toAbsolutePath().resolveSibling(""), /* authority= */ true);
+              retries.trial(
+                  () ->
+                      signing.rehearse(
+                          output.toAbsolutePath().resolveSibling(""), /* authority= */ true));
               return List.of(first);
             },
             items -> access.request(key, items.get(0), options));
@@ -195,12 +201,15 @@ public final class CountersignClient implements AutoCloseable {
         .run(
             wait,
             seen -> {},
-            signed -> {
-              try (StagedFile staged = StagedFile.beside(output)) {
-                signing.attach(pending.items().get(0), signed.signatures(), staged.path());
-                staged.create();
-              }
-            })
+            signed ->
+                retries.run(
+                    () -> {
+                      try (StagedFile staged = StagedFile.beside(output)) {
+                        signing.attach(pending.items().get(0), signed.signatures(), staged.path());
+                        staged.executableLike(signing.original());
+                        staged.create();
+                      }
+                    }))
         .result();
   }
 

@@ -8,6 +8,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.EnumSet;
+import java.util.Optional;
+import java.util.Set;
 
 /**
  * A temporary file that becomes a public file in one step, once it is complete. Closing it removes
@@ -17,6 +22,7 @@ public final class StagedFile implements AutoCloseable {
   private final Path target;
   private final Path temporary;
   private boolean secret;
+  private final Set<PosixFilePermission> execute = EnumSet.noneOf(PosixFilePermission.class);
 
   private StagedFile(Path target, Path temporary) {
     this.target = target;
@@ -36,6 +42,18 @@ public final class StagedFile implements AutoCloseable {
   /** Leaves the published file readable only by its owner. */
   public void keepPrivate() {
     secret = true;
+  }
+
+  /** Gives the published file the execute permissions of the file that it is a copy of, if any. */
+  public void executableLike(Optional<Path> original) throws IOException {
+    if (original.isPresent() && hasModes(original.get())) {
+      execute.addAll(Files.getPosixFilePermissions(original.get()));
+      execute.retainAll(PosixFilePermissions.fromString("--x--x--x"));
+    }
+  }
+
+  private static boolean hasModes(Path file) throws IOException {
+    return Files.getFileStore(file).supportsFileAttributeView("posix");
   }
 
   /** Publishes the file, and fails if the target exists. */
@@ -58,6 +76,11 @@ public final class StagedFile implements AutoCloseable {
     }
     if (!secret) {
       FileAccess.publish(temporary);
+    }
+    if (!execute.isEmpty() && hasModes(temporary)) {
+      Set<PosixFilePermission> mode = EnumSet.copyOf(execute);
+      mode.addAll(Files.getPosixFilePermissions(temporary));
+      Files.setPosixFilePermissions(temporary, mode);
     }
   }
 

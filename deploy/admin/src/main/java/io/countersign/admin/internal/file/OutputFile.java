@@ -98,7 +98,7 @@ public final class OutputFile {
   public static String derived(String name) {
     if (Files.isSymbolicLink(Path.of(name))) {
       throw new AdminException(
-          Reason.LOCAL, name + " is a symbolic link: remove it, or name the output with --output");
+          Reason.LOCAL, name + " is a symbolic link: remove it");
     }
     return name;
   }
@@ -246,7 +246,7 @@ public final class OutputFile {
           Reason.LOCAL,
           name
               + " exists with different content and was not changed; "
-              + (existing == Existing.KEEP ? "name another output" : "use --force or --output"));
+              + (existing == Existing.KEEP ? "move it away, or name another output" : "move it away, or use --force"));
     }
   }
 
@@ -272,20 +272,27 @@ public final class OutputFile {
 
   /** Writes a public result of any size. Nothing appears unless the producer succeeds. */
   public void writeStaged(Producer producer) throws IOException, InterruptedException {
-    writeStaged(producer, /* secret= */ false);
+    writeStaged(producer, Optional.empty());
+  }
+
+  /** As {@link #writeStaged(Producer)}, for a copy that is executable if its original is. */
+  public void writeStaged(Producer producer, Optional<Path> original)
+      throws IOException, InterruptedException {
+    writeStaged(producer, original, /* secret= */ false);
   }
 
   /** As {@link #writeStaged(Producer)}, for a result that only its owner may read. */
   public void writeStagedPrivately(Producer producer) throws IOException, InterruptedException {
-    writeStaged(producer, /* secret= */ true);
+    writeStaged(producer, Optional.empty(), /* secret= */ true);
   }
 
-  private void writeStaged(Producer producer, boolean secret)
+  private void writeStaged(Producer producer, Optional<Path> original, boolean secret)
       throws IOException, InterruptedException {
     if (isFile()) {
       try (StagedFile staged = StagedFile.beside(path)) {
         staged.path().toFile().deleteOnExit(); // A signal does not close it.
         producer.writeTo(staged.path());
+        staged.executableLike(original);
         if (secret) {
           if (!isForced() && Files.exists(path) && Files.mismatch(path, staged.path()) < 0) {
             return;

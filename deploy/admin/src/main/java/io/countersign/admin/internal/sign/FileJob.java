@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.sign;
 
 import io.countersign.admin.internal.file.SignatureOutput;
+import io.countersign.client.internal.Deadline;
 import java.io.IOException;
 
 /** Signing one document into one output. */
@@ -16,4 +17,10 @@ public interface FileJob extends JobSigning.Job {
    * @param resumed true if an earlier run of the same request may have written them
    */
   void requireWritable(boolean resumed) throws IOException;
+
+  /** Returns true if the output already holds a good signature of the document. */
+  boolean isSigned() throws IOException;
+
+  /** Lets the job wait for a busy time-stamp authority until then. */
+  default void retryUntil(Deadline end) {}
 }

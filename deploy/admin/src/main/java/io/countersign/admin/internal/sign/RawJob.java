@@ -72,6 +72,11 @@ public record RawJob(
   }
 
   @Override
+  public boolean isSigned() {
+    return target.signature().content().filter(this::isSignature).isPresent();
+  }
+
+  @Override
   public void attach(Prepared prepared, Reply signed) throws InterruptedException {
     // The signature is verified for what was prepared, which a pending file may have supplied.
     if (!prepared.toBeSigned().equals(document) && !isSignature(signed.signature())) {

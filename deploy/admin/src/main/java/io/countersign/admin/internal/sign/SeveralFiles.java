@@ -12,6 +12,7 @@ import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.Batches;
+import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
@@ -26,9 +27,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The signing of several files, as one batch or each under a grant. */
 public final class SeveralFiles {
@@ -64,6 +67,14 @@ public final class SeveralFiles {
     }
   }
 
+  /** A file that an earlier run has signed. */
+  public record Kept(FileJob job) implements Entry {
+    @Override
+    public boolean hasEnded() {
+      return true;
+    }
+  }
+
   /** A file whose request could not be made, or whose result could not be written. */
   public record Failed(FileJob job, Exception cause) implements Entry {
     @Override
@@ -94,6 +105,8 @@ public final class SeveralFiles {
 
   /** Submits or resumes the requests, waits, and writes each result. */
   public Result sign() throws IOException, InterruptedException {
+    Deadline end = Deadline.after(wait);
+    jobs.forEach(job -> job.retryUntil(end));
     if (options.grant().isPresent()) {
       return underGrant();
     }
@@ -117,16 +130,37 @@ public final class SeveralFiles {
   }
 
   private Result underGrant() throws IOException, InterruptedException {
+    Set<String> kept = finishedPart();
     for (FileJob job : jobs) {
-      job.requireWritable(JobSigning.isPending(job.target().signature()));
+      if (!kept.contains(job.name())) {
+        job.requireWritable(JobSigning.isPending(job.target().signature()));
+      }
     }
     JobSigning signing = new JobSigning(session, options, wait);
     List<Entry> results = new ArrayList<>();
     for (FileJob job : jobs) {
       Optional<Path> file = JobSigning.pendingFile(job.target().signature());
-      results.add(result(job, () -> signing.run(key, file, job)));
+      results.add(
+          kept.contains(job.name())
+              ? new Kept(job)
+              : result(job, () -> signing.run(key, file, job)));
     }
     return new Result("", results);
+  }
+
+  /** Returns the names of the files that an unfinished run has signed, which need no new slot. */
+  private Set<String> finishedPart() throws IOException {
+    Set<String> names = new HashSet<>();
+    for (FileJob job : jobs) {
+      OutputFile output = job.target().signature();
+      if (!output.isForced()
+          && !JobSigning.isPending(output)
+          && job.target().evidence().stream().allMatch(file -> file.content().isPresent())
+          && job.isSigned()) {
+        names.add(job.name());
+      }
+    }
+    return names.size() < jobs.size() ? names : Set.of();
   }
 
   private Result asBatch(OutputFile first) throws IOException, InterruptedException {

@@ -50,7 +50,7 @@ final class Spc {
   private static final ASN1ObjectIdentifier OPUS_INFO = MICROSOFT.branch("2.1.12");
   private static final ASN1ObjectIdentifier PE_IMAGE_DATA = MICROSOFT.branch("2.1.15");
   private static final ASN1ObjectIdentifier INDIVIDUAL = MICROSOFT.branch("2.1.21");
-  private static final ASN1ObjectIdentifier TIME_STAMP = MICROSOFT.branch("3.3.1");
+  static final ASN1ObjectIdentifier TIME_STAMP = MICROSOFT.branch("3.3.1");
   private static final String MSI_GUID = "f1100c0000000000c000000000000046";
 
   private Spc() {}

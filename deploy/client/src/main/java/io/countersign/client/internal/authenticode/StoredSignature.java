@@ -83,7 +83,9 @@ record StoredSignature(
         Spc.SIP_INFO.equals(ASN1Sequence.getInstance(content.getObjectAt(0)).getObjectAt(0)),
         DigestInfo.getInstance(content.getObjectAt(1)),
         new WithEvidence.SignedBytes(
-            Octets.of(signer.getEncodedSignedAttributes()), Octets.of(signer.getSignature())));
+            Octets.of(signer.getEncodedSignedAttributes()),
+            Octets.of(signer.getSignature()),
+            SignedDataReader.hasUnsigned(signer, Spc.TIME_STAMP)));
   }
 
   private SignerInformation signer() {

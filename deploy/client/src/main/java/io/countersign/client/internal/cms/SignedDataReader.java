@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.bouncycastle.asn1.ASN1InputStream;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
 import org.bouncycastle.asn1.cms.ContentInfo;
 import org.bouncycastle.asn1.nist.NISTObjectIdentifiers;
 import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
@@ -82,12 +83,19 @@ public final class SignedDataReader {
         all.add(
             new WithEvidence.SignedBytes(
                 attributes == null ? content : Octets.of(attributes),
-                Octets.of(signer.getSignature())));
+                Octets.of(signer.getSignature()),
+                hasUnsigned(signer, PKCSObjectIdentifiers.id_aa_signatureTimeStampToken)));
       }
       return all;
     } catch (IOException | RuntimeException | StackOverflowError e) {
       throw damaged();
     }
+  }
+
+  /** Returns true if a signer has an unsigned attribute of this type. */
+  public static boolean hasUnsigned(SignerInformation signer, ASN1ObjectIdentifier type) {
+    return signer.getUnsignedAttributes() != null
+        && signer.getUnsignedAttributes().get(type) != null;
   }
 
   /**

@@ -14,6 +14,7 @@ import java.net.HttpURLConnection;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -109,7 +110,9 @@ final class TimestampClient {
         "it rejected the query"
             + (FAILURES.containsKey(code) ? ", because " + FAILURES.get(code) : "")
             + (text == null ? "" : " (" + Printable.of(text) + ")");
-    return PASSING_FAILURES.contains(code) ? passing(cause) : lasting(cause, OTHER_AUTHORITY);
+    return PASSING_FAILURES.contains(code)
+        ? outage(cause, Duration.ZERO, /* answered= */ true)
+        : lasting(cause, OTHER_AUTHORITY);
   }
 
   /** Posts the query, and posts it again to the target of each redirect. */
@@ -146,7 +149,10 @@ final class TimestampClient {
           via + "TLS failed (" + Printable.cause(e) + hint + ")",
           "check the URL's scheme and host, and that Java trusts the server's certificate");
     } catch (IOException e) {
-      throw passing(via + "it does not answer (" + Printable.cause(e) + hint + ")");
+      throw outage(
+          via + "it does not answer (" + Printable.cause(e) + hint + ")",
+          Duration.ZERO,
+          /* answered= */ false);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw passing("the call was interrupted");
@@ -160,7 +166,7 @@ final class TimestampClient {
       return lasting(cause, "or give the proxy's USER:PASSWORD@ before its host");
     }
     if (reply.isTransient()) {
-      return passing(cause);
+      return outage(cause, reply.pause(Instant.now()), /* answered= */ true);
     }
     if (status != HttpURLConnection.HTTP_UNAUTHORIZED
         && status != HttpURLConnection.HTTP_FORBIDDEN) {
@@ -206,6 +212,12 @@ final class TimestampClient {
     } finally {
       http.disconnect();
     }
+  }
+
+  private ClientException outage(String cause, Duration retryAfter, boolean answered) {
+    ClientException failure = passing(cause);
+    failure.initCause(new TimestampRetries.Outage(cause, retryAfter, answered));
+    return failure;
   }
 
   private ClientException passing(String cause) {

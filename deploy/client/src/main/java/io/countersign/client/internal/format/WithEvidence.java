@@ -8,8 +8,16 @@ import java.util.Optional;
 
 /** A format whose files yield the bytes that the ring signed, so that evidence can be checked. */
 public interface WithEvidence {
-  /** A signing input and its RSA signature, neither of them verified. */
-  record SignedBytes(Octets input, Octets signature) {}
+  /**
+   * A signing input and its RSA signature, neither of them verified.
+   *
+   * @param stamped true if a time stamp is known to be attached
+   */
+  record SignedBytes(Octets input, Octets signature, boolean stamped) {
+    public SignedBytes(Octets input, Octets signature) {
+      this(input, signature, false);
+    }
+  }
 
   /** Returns each signature in a file that the format recognises. */
   List<SignedBytes> signedBytes(Path signature) throws IOException;

@@ -9,6 +9,7 @@ import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.format.Terms;
+import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -190,6 +191,43 @@ public final class FormatSigning {
       return true;
     } catch (FormatException e) {
       return false;
+    }
+  }
+
+  /** Returns the input, if the result is a signed copy of it. */
+  public Optional<Path> original() {
+    return Optional.of(input).filter(file -> format.embeds());
+  }
+
+  /** Returns the signatures in a result that lack the time stamp which the options ask for. */
+  public List<Octets> unstamped(Path result) throws IOException {
+    return options.parameter(FormatOptions.TIMESTAMP_URL).isEmpty()
+        ? List.of()
+        : stampable(format.name(), input, result).stream()
+            .filter(one -> !one.stamped())
+            .map(WithEvidence.SignedBytes::signature)
+            .toList();
+  }
+
+  /** Returns the signatures that a result adds to its input, if the format takes time stamps. */
+  public static List<WithEvidence.SignedBytes> stampable(String name, Path input, Path result)
+      throws IOException {
+    SignatureFormat format = named(name);
+    List<WithEvidence.SignedBytes> added = new ArrayList<>();
+    if (format.parameters().contains(FormatOptions.TIMESTAMP_URL)
+        && format instanceof WithEvidence reader) {
+      added.addAll(signaturesIn(reader, result));
+      added.removeAll(format.embeds() ? signaturesIn(reader, input) : List.of());
+    }
+    return added;
+  }
+
+  private static List<WithEvidence.SignedBytes> signaturesIn(WithEvidence reader, Path file)
+      throws IOException {
+    try {
+      return reader.signedBytes(file);
+    } catch (FormatException unsignedOrDamaged) {
+      return List.of();
     }
   }
 

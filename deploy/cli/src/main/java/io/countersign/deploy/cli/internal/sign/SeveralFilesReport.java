@@ -48,6 +48,15 @@ final class SeveralFilesReport {
           "",
           FailureHandler.sentence(failed.cause()));
     }
+    if (entry instanceof SeveralFiles.Kept) {
+      return new FileResult(
+          job.name(),
+          0,
+          "",
+          job.target().signature().toString(),
+          job.target().evidence().map(OutputFile::toString).orElse(""),
+          job.name() + " was already signed: --force signs it again, with the present options");
+    }
     Reply reply = ((SeveralFiles.Answered) entry).reply();
     return new FileResult(
         job.name(),

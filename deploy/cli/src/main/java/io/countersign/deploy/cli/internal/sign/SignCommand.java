@@ -20,6 +20,7 @@ import io.countersign.admin.internal.sign.SigningList;
 import io.countersign.client.FileFormat;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.SigningKey;
@@ -350,6 +351,7 @@ public final class SignCommand implements PlainCommand {
 
   private int signOne(SigningSession session, FileJob job)
       throws IOException, InterruptedException {
+    job.retryUntil(Deadline.after(request.waitTime()));
     job.requireWritable(JobSigning.isPending(job.target().signature()));
     Reply reply =
         new JobSigning(session, request.signing(), request.waitTime(), orCancel)
