@@ -164,7 +164,9 @@ public final class Batches {
       room -= text ? item.size() : 0;
       boolean comment =
           item.subject()
-              .filter(file -> file.parameters().equals(Prepared.COMMENT_PART))
+              .filter(
+                  file ->
+                      file.parameters().entrySet().containsAll(Prepared.COMMENT_PART.entrySet()))
               .isPresent();
       entries.add(entry(Subjects.asSent(item, subjects), text || comment));
     }

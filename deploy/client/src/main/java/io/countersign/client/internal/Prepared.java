@@ -8,8 +8,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The first half of making a signed file.
@@ -24,6 +26,9 @@ public record Prepared(
 
   /** The parameters in the subject of that second request. */
   public static final Map<String, String> COMMENT_PART = Map.of("part", "comment");
+
+  /** The parameter of a subject that holds a signed path. */
+  public static final String DIRECTORY = "directory";
 
   /** The key in the state of a sentence that the requester should read. */
   public static final String NOTICE = "notice";
@@ -80,14 +85,30 @@ public record Prepared(
             toBeSigned.purpose(),
             toBeSigned.algorithm(),
             message);
-    return toBeSigned
-        .subject()
-        .map(
-            file ->
-                new FileSubject(
-                    file.name(), file.size(), file.sha256(), file.format(), COMMENT_PART))
-        .map(bytes::withSubject)
-        .orElse(bytes);
+    if (toBeSigned.subject().isEmpty()) {
+      return bytes;
+    }
+    FileSubject file = toBeSigned.subject().get();
+    Map<String, String> stated = new HashMap<>(file.parameters());
+    stated.keySet().retainAll(Set.of(DIRECTORY));
+    stated.putAll(COMMENT_PART);
+    return bytes.withSubject(with(file, stated));
+  }
+
+  /**
+   * Returns a copy whose subject also states the file's directory.
+   *
+   * @throws IllegalArgumentException if the subject cannot hold it
+   */
+  public Prepared inDirectory(String directory) {
+    FileSubject file = toBeSigned.subject().orElseThrow();
+    Map<String, String> stated = new HashMap<>(file.parameters());
+    stated.put(DIRECTORY, directory);
+    return new Prepared(toBeSigned.withSubject(with(file, stated)), state, parameters);
+  }
+
+  private static FileSubject with(FileSubject file, Map<String, String> stated) {
+    return new FileSubject(file.name(), file.size(), file.sha256(), file.format(), stated);
   }
 
   public Instant time() {

@@ -3,16 +3,10 @@ package io.countersign.admin.internal.sign;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.internal.policy.ReleasePart;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.PathMatcher;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -22,9 +16,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
-import java.util.stream.Stream;
 
 /**
  * The files that the patterns of a {@link SigningList} match, with their output paths.
@@ -32,9 +23,6 @@ import java.util.stream.Stream;
  * @param byKey in the order of the release's batches and of their entries, on every machine
  */
 public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey) {
-  private static final int MOST_SEARCHED = 100_000;
-  private static final Pattern SPECIAL = Pattern.compile("[*?\\[{\\\\]");
-
   /** One signature. */
   public record Item(SigningList.Rule rule, Path input, Path result, Path evidence) {}
 
@@ -47,13 +35,21 @@ public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey)
     List<Item> matched = new ArrayList<>();
     for (SigningList.Rule rule : list.rules()) {
       Set<Path> found = new TreeSet<>();
-      for (Map.Entry<String, Integer> pattern : rule.patterns().entrySet()) {
-        found.addAll(matches(list, pattern.getKey(), pattern.getValue()));
+      for (ListPattern pattern : ListPattern.all(list, rule.patterns())) {
+        found.addAll(pattern.require());
+      }
+      for (Map<String, Integer> except : List.of(list.except(), rule.except())) {
+        for (ListPattern pattern : ListPattern.all(list, except)) {
+          found.removeIf(relative -> pattern.matches(list.from().resolve(relative)));
+        }
+      }
+      if (found.isEmpty()) {
+        throw list.mistake(
+            rule.line(), "'except' leaves the rule no file: narrow it, or remove the rule");
       }
       found.forEach(relative -> matched.add(item(list, rule, relative)));
     }
-    Set<Path> written = new HashSet<>(Set.of(absolute(list.receipt())));
-    matched.forEach(one -> written.addAll(List.of(absolute(one.result), absolute(one.evidence))));
+    Set<Path> written = written(list, matched);
     matched.removeIf(one -> written.contains(absolute(one.input)));
     for (SigningList.Rule rule : list.rules()) {
       if (matched.stream().noneMatch(one -> one.rule.equals(rule))) {
@@ -66,6 +62,21 @@ public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey)
 
   public List<Item> all() {
     return byKey.values().stream().flatMap(List::stream).toList();
+  }
+
+  /** Returns the absolute paths of all that the list writes for these items. */
+  static Set<Path> written(SigningList list, List<Item> items) {
+    Set<Path> all = new HashSet<>();
+    all.add(absolute(list.receipt()));
+    all.add(absolute(list.evidence().resolve(list.file().getFileName() + ".evidence")));
+    items.forEach(one -> all.addAll(List.of(absolute(one.result), absolute(one.evidence))));
+    return all;
+  }
+
+  /** Returns an input's directory below {@code from}, as a signed path states it. */
+  String directory(Item item) {
+    Path parent = list.below(item.input).getParent();
+    return parent == null ? "." : portable(parent);
   }
 
   /** Returns a path as every system spells it. */
@@ -81,7 +92,7 @@ public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey)
       if (other != null) {
         throw list.mistake(
             one.rule.line(),
-            "%s is also the result of line %s: narrow one of the patterns"
+            "%s is also the result of line %s: narrow one of the patterns, or set 'result'"
                 .formatted(one.result, other.rule.line()));
       }
       List<Item> batch = byKey.computeIfAbsent(one.rule.key(), key -> new ArrayList<>());
@@ -98,7 +109,12 @@ public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey)
 
   private static Item item(SigningList list, SigningList.Rule rule, Path relative) {
     UnaryOperator<String> naming = SignatureTargets.naming(rule.format(), /* apart= */ true);
-    Path result = relative.resolveSibling(naming.apply(String.valueOf(relative.getFileName())));
+    String name = String.valueOf(relative.getFileName());
+    Path result =
+        relative.resolveSibling(
+            rule.result()
+                .map(form -> form.replace(SigningList.NAME, name))
+                .orElseGet(() -> naming.apply(name)));
     Item item =
         new Item(
             rule,
@@ -116,75 +132,7 @@ public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey)
     return item;
   }
 
-  /** Returns the paths below {@code from} that a pattern matches, and at least one. */
-  private static List<Path> matches(SigningList list, String typed, int line) throws IOException {
-    String pattern = typed.replaceFirst("^(\\./)++", "");
-    List<String> segments = List.of(pattern.split("/", -1));
-    if (pattern.startsWith("/") || segments.contains("..")) {
-      throw list.mistake(line, "'" + typed + "' leaves the directory 'from': change that instead");
-    }
-    List<String> fixed =
-        segments.stream()
-            .limit(segments.size() - 1L)
-            .takeWhile(one -> !SPECIAL.matcher(one).find())
-            .toList();
-    List<String> rest = segments.subList(fixed.size(), segments.size());
-    List<Path> found;
-    try {
-      found = search(list, Path.of(String.join("/", fixed)), rest, line);
-    } catch (PatternSyntaxException | InvalidPathException e) {
-      throw list.mistake(line, "'" + typed + "' is not a pattern: check its brackets and braces");
-    }
-    if (found.isEmpty()) {
-      throw list.mistake(
-          line,
-          "'%s' matches no file in %s: correct the pattern, or put the files there"
-              .formatted(typed, absolute(list.from())));
-    }
-    return found;
-  }
-
-  private static List<Path> search(SigningList list, Path start, List<String> segments, int line)
-      throws IOException {
-    String glob = String.join("/", segments);
-    // Unlike a shell's, Java's **/ needs at least one directory.
-    PathMatcher matcher =
-        start.getFileSystem().getPathMatcher("glob:" + glob.replace("**/", "{**/,}"));
-    boolean hidden = segments.stream().anyMatch(one -> one.startsWith("."));
-    Path base = absolute(list.from().resolve(start));
-    List<Path> own =
-        Stream.of(list.to(), list.evidence(), list.pending())
-            .map(ListedFiles::absolute)
-            .filter(folder -> !absolute(list.from()).startsWith(folder))
-            .toList();
-    List<Path> found = new ArrayList<>();
-    Deque<Path> folders = new ArrayDeque<>(Stream.of(base).filter(Files::isDirectory).toList());
-    int searched = 0;
-    while (!folders.isEmpty()) {
-      try (DirectoryStream<Path> children = Files.newDirectoryStream(folders.pop())) {
-        for (Path child : children) {
-          if (++searched > MOST_SEARCHED) {
-            throw list.mistake(line, base + " has over 100,000 files: name a smaller directory");
-          }
-          if ((!hidden && String.valueOf(child.getFileName()).startsWith("."))
-              || own.stream().anyMatch(child::startsWith)) {
-            continue;
-          }
-          Path below = base.relativize(child);
-          if (Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
-            if (glob.contains("**") || below.getNameCount() < segments.size()) {
-              folders.push(child);
-            }
-          } else if (matcher.matches(below) && !Files.isDirectory(child)) {
-            found.add(start.resolve(below));
-          }
-        }
-      }
-    }
-    return found;
-  }
-
-  private static Path absolute(Path path) {
+  static Path absolute(Path path) {
     return path.toAbsolutePath().normalize();
   }
 }

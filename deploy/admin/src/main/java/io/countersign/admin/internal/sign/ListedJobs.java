@@ -10,6 +10,7 @@ import io.countersign.client.FileFormat;
 import io.countersign.client.FormatException;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.FormatOptions;
@@ -70,9 +71,27 @@ final class ListedJobs {
       throws InterruptedException {
     this.session = session;
     this.files = files;
+    if (files.list().signedPaths() && !session.access().takesSubjects()) {
+      throw new AdminException(
+          Reason.REFUSED,
+          files
+              .list()
+              .about(
+                  "'signed-paths' needs requests that describe their files, which this ring does not take yet: upgrade and start all of its nodes, or remove the setting"));
+    }
+    try {
+      new ListFindings(files).beforeSigning(force).forEach(session.listener()::progress);
+    } catch (IOException e) {
+      throw new AdminException(Reason.LOCAL, files.list().about(Causes.of(e)));
+    }
     for (ListedFiles.Item item : files.all()) {
       at(item, () -> jobs.put(item, job(item, target(item, force, inputs))));
     }
+  }
+
+  /** As {@link FileJob#retryUntil}, for every file. */
+  void retryUntil(Deadline end) {
+    jobs.values().forEach(job -> job.retryUntil(end));
   }
 
   FileJob of(ListedFiles.Item item) {
@@ -125,6 +144,14 @@ final class ListedJobs {
       Document read = source.read(RawSubject.hashes(algorithm));
       ToBeSigned bytes =
           RawJob.toBeSigned(key, source.name(), read, algorithm, read.size() <= ENCLOSED_BYTES);
+      if (files.list().signedPaths()) {
+        bytes =
+            bytes.withSubject(
+                RawSubject.of(
+                    source.name(),
+                    read.size(),
+                    read.digest(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256)));
+      }
       return new RawJob(session, rule.key(), name, bytes, target);
     }
     Signer signer = signers.get(rule);
@@ -155,9 +182,19 @@ final class ListedJobs {
   List<Prepared> prepare(List<ListedFiles.Item> items, Instant time) throws InterruptedException {
     List<Prepared> all = new ArrayList<>();
     for (ListedFiles.Item item : items) {
-      at(item, () -> all.add(signable(item.rule().key(), of(item).prepare(time))));
+      at(item, () -> all.add(signable(item.rule().key(), located(item, of(item).prepare(time)))));
     }
     return all;
+  }
+
+  /** Adds the file's directory to its description, if the list signs paths. */
+  private Prepared located(ListedFiles.Item item, Prepared prepared) {
+    try {
+      return files.list().signedPaths() ? prepared.inDirectory(files.directory(item)) : prepared;
+    } catch (IllegalArgumentException e) {
+      throw new AdminException(
+          Reason.LOCAL, "its path cannot be signed (" + e.getMessage() + "): rename its directory");
+    }
   }
 
   private Prepared signable(String name, Prepared prepared) {
@@ -177,7 +214,13 @@ final class ListedJobs {
   Map<String, String> digests(List<ListedFiles.Item> items) throws IOException {
     Map<String, String> all = new TreeMap<>();
     for (ListedFiles.Item item : items) {
-      all.merge(ListedFiles.portable(item.input()), digest(of(item).subject()), String::concat);
+      Map<String, String> subject = new HashMap<>(of(item).subject());
+      // The names of the results decide the order of a batch's entries.
+      item.rule().result().ifPresent(name -> subject.put("result", name));
+      if (files.list().signedPaths()) {
+        subject.put(Prepared.DIRECTORY, files.directory(item));
+      }
+      all.merge(ListedFiles.portable(item.input()), digest(subject), String::concat);
     }
     return all;
   }

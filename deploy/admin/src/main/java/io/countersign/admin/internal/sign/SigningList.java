@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.client.FileFormat;
 import io.countersign.client.internal.PendingFile;
+import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A project's file that says what is signed, in which format and with which key.
@@ -21,6 +23,7 @@ import java.util.Optional;
  * @param after the file that holds the id of the previous round
  * @param signedPaths true if each request names its file's directory below {@code from}
  * @param oneEvidenceFile true if one file holds the evidence of the whole release
+ * @param except the patterns of files that no rule takes, each with its line
  */
 public record SigningList(
     Path file,
@@ -31,24 +34,36 @@ public record SigningList(
     Optional<Path> after,
     boolean signedPaths,
     boolean oneEvidenceFile,
+    Map<String, Integer> except,
     List<Rule> rules) {
+
+  /** Stands for the input's name in a rule's {@code result}. */
+  static final String NAME = "{name}";
 
   /**
    * The signing of some files.
    *
    * @param patterns each with its line
+   * @param result the name of each result; empty for the format's usual one
    * @param format without certificates; empty for a raw signature
    * @param algorithm empty if the rule names neither scheme nor hash
    */
   public record Rule(
       int line,
       Map<String, Integer> patterns,
+      Map<String, Integer> except,
+      Optional<String> result,
       String key,
       Optional<FileFormat> format,
       Optional<SignatureAlgorithm> algorithm,
       Optional<Path> certificate) {
     String formatName() {
       return format.map(FileFormat::name).orElse(RawSubject.FORMAT);
+    }
+
+    /** Returns true if the results are signed copies. */
+    boolean embeds() {
+      return format.filter(one -> FormatSigning.checked(one).embeds()).isPresent();
     }
 
     Optional<String> option(String name) {
@@ -79,8 +94,35 @@ public record SigningList(
     return receipt(file, evidence);
   }
 
+  /** Returns the absolute paths of the directories that hold output, and so no inputs. */
+  List<Path> ownFolders() {
+    return Stream.of(to, evidence, pending())
+        .map(ListedFiles::absolute)
+        .filter(folder -> !ListedFiles.absolute(from).startsWith(folder))
+        .toList();
+  }
+
+  /** Returns a file's path relative to {@code from}. */
+  Path below(Path input) {
+    return ListedFiles.absolute(from).relativize(ListedFiles.absolute(input));
+  }
+
+  /** Returns a message about the whole list. */
+  String about(String what) {
+    return file + ": " + SafeText.line(what);
+  }
+
+  /** Returns a message about one line. */
+  String at(int line, String what) {
+    return at(file, line, what);
+  }
+
+  private static String at(Path file, int line, String what) {
+    return file + ", line " + line + ": " + SafeText.line(what);
+  }
+
   static AdminException mistake(Path file, int line, Reason reason, String what) {
-    return new AdminException(reason, file + ", line " + line + ": " + SafeText.line(what));
+    return new AdminException(reason, at(file, line, what));
   }
 
   AdminException mistake(int line, String what) {

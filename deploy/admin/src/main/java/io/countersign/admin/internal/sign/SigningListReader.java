@@ -37,8 +37,17 @@ import java.util.stream.Stream;
 final class SigningListReader {
   private static final List<String> SETTINGS =
       List.of(
-          "from", "to", "evidence", "one-evidence-file", "signed-paths", "console", "after", "sign");
-  private static final List<String> OF_EVERY_RULE = List.of("files", "as", "key", "scheme", "hash");
+          "from",
+          "to",
+          "evidence",
+          "one-evidence-file",
+          "signed-paths",
+          "console",
+          "after",
+          "except",
+          "sign");
+  private static final List<String> OF_EVERY_RULE =
+      List.of("files", "except", "result", "as", "key", "scheme", "hash");
   private static final Set<String> FLAGS =
       Set.of("pem", "no-attributes", "add-signature", "binary", "bundle");
   private static final String EXAMPLE = "{ files = \"*.rpm\", as = rpm, key = main }";
@@ -70,6 +79,7 @@ final class SigningListReader {
         path(root, "after").map(other -> receiptOf(other, root)),
         flag(root, "signed-paths").isPresent(),
         flag(root, "one-evidence-file").isPresent(),
+        patterns(root, "except"),
         rules);
   }
 
@@ -149,8 +159,7 @@ final class SigningListReader {
         rule,
         Stream.concat(OF_EVERY_RULE.stream(), parameters.stream().sorted()).toList(),
         "a rule for the format " + name);
-    Map<String, Integer> patterns = new LinkedHashMap<>();
-    values(rule, "files").forEach(one -> patterns.put(text(one, "files"), line(one)));
+    Map<String, Integer> patterns = patterns(rule, "files");
     Optional<String> key = setting(rule, "key");
     if (patterns.isEmpty() || key.isEmpty()) {
       throw mistake(line(rule), "a rule needs 'files' and 'key', as in " + EXAMPLE);
@@ -165,10 +174,32 @@ final class SigningListReader {
     return new SigningList.Rule(
         line(rule),
         patterns,
+        patterns(rule, "except"),
+        result(rule),
         key.get(),
         name.equals(RawSubject.FORMAT) ? Optional.empty() : Optional.of(format),
         algorithm(rule),
         path(rule, FormatOptions.CERTIFICATE));
+  }
+
+  private Map<String, Integer> patterns(ConfigObject object, String name) {
+    Map<String, Integer> patterns = new LinkedHashMap<>();
+    values(object, name).forEach(one -> patterns.put(text(one, name), line(one)));
+    return patterns;
+  }
+
+  private Optional<String> result(ConfigObject rule) {
+    Optional<String> result = setting(rule, "result");
+    String sample = result.orElse(SigningList.NAME).replace(SigningList.NAME, "a");
+    if (!sample.matches("[^/\\\\{}*?:<>|\"\\p{Cc}]+") || sample.matches(" .*|.*[. ]")) {
+      throw mistake(
+          line(rule, "result"),
+          "'result' is a file name without a directory, such as \"{name}.new.asc\"");
+    }
+    if (sample.endsWith(".evidence")) {
+      throw mistake(line(rule, "result"), "only evidence ends in .evidence: change 'result'");
+    }
+    return result;
   }
 
   private Set<String> parameters(String format, int line) {

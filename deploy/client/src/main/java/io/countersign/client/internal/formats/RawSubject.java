@@ -31,7 +31,10 @@ public final class RawSubject {
     Octets sha256 = digests.get(SHA256);
     return sha256 == null || algorithm.hashAlgorithm().equals(SHA256)
         ? Optional.empty()
-        : Optional.of(
-            new FileSubject(PendingRequests.printable(name), size, sha256.hex(), FORMAT, Map.of()));
+        : Optional.of(of(name, size, sha256));
+  }
+
+  public static FileSubject of(String name, long size, Octets sha256) {
+    return new FileSubject(PendingRequests.printable(name), size, sha256.hex(), FORMAT, Map.of());
   }
 }

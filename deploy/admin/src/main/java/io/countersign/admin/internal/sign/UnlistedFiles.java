@@ -1,0 +1,64 @@
+package io.countersign.admin.internal.sign;
+
+import static io.countersign.admin.internal.sign.ListedFiles.absolute;
+
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The files below {@code from} that a list neither signs nor writes. A directory that is hidden,
+ * linked or unreadable counts as one file.
+ *
+ * @param complete false if there were too many to look at all
+ */
+record UnlistedFiles(SortedSet<Path> paths, boolean complete) {
+  static UnlistedFiles of(ListedFiles files) throws IOException {
+    SigningList list = files.list();
+    Set<Path> known = ListedFiles.written(list, files.all());
+    known.addAll(list.ownFolders());
+    known.add(absolute(list.file()));
+    Set<Path> used = new TreeSet<>();
+    for (ListedFiles.Item item : files.all()) {
+      Path input = absolute(item.input());
+      known.add(input);
+      for (Path above = input.getParent(); above != null; above = above.getParent()) {
+        used.add(above);
+      }
+    }
+    SortedSet<Path> found = new TreeSet<>();
+    Deque<Path> folders = new ArrayDeque<>(List.of(list.from()));
+    int searched = 0;
+    while (!folders.isEmpty()) {
+      Path folder = folders.pop();
+      if (!Files.isReadable(folder)) {
+        found.add(folder);
+        continue;
+      }
+      try (DirectoryStream<Path> children = Files.newDirectoryStream(folder)) {
+        for (Path child : children) {
+          if (++searched > ListPattern.MOST_SEARCHED) {
+            return new UnlistedFiles(found, false);
+          }
+          if (!known.contains(absolute(child))) {
+            (used.contains(absolute(child)) || isPlainFolder(child) ? folders : found).add(child);
+          }
+        }
+      }
+    }
+    return new UnlistedFiles(found, true);
+  }
+
+  private static boolean isPlainFolder(Path path) {
+    return Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+        && !String.valueOf(path.getFileName()).startsWith(".");
+  }
+}
