@@ -10,6 +10,7 @@ import io.countersign.client.internal.format.Terms;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,7 +26,7 @@ import java.util.TreeMap;
  * Checks that a local file is the one that a request signs, and holds the verdict, for approvers
  * and {@code verify}. The request's subject, its description of the file, is only a claim. A file
  * is confirmed only if every signed byte was recomputed from the file, the key and a few short
- * values. The file's name is never confirmed.
+ * values. The file's name and directory are never confirmed.
  *
  * @param detail a printable clause in which "it" is the file
  * @param format the format in which {@link #ofCopy} rebuilt the bytes, or empty
@@ -69,7 +70,10 @@ public record SubjectCheck(
         new Terms(
             key.publicKey(),
             request.algorithm(),
-            NamedFile.of(request).map(NamedFile::parameters).orElse(Map.of()),
+            NamedFile.of(request)
+                .map(NamedFile::parameters)
+                .map(SignedPath::formatParameters)
+                .orElse(Map.of()),
             content);
     if (subject == null) {
       return withoutSubject(request, key, stated, copy);
@@ -173,18 +177,21 @@ public record SubjectCheck(
       return new SubjectCheck(
           Verdict.UNKNOWN, "this installation does not know the format " + subject.format());
     }
+    Optional<String> misplaced = SignedPath.objection(request);
+    if (misplaced.isPresent()) {
+      return new SubjectCheck(Verdict.FALSE_CLAIM, misplaced.get());
+    }
+    Map<String, String> parameters = SignedPath.formatParameters(subject.parameters());
     FileDigest digest = FileDigest.start(copy);
     try {
       Derived own =
-          format
-              .get()
-              .derive(copy, new Terms(key, request.algorithm(), subject.parameters(), content));
+          format.get().derive(copy, new Terms(key, request.algorithm(), parameters, content));
       if (approving && isAskedFor(own, request) && hasForeignTrailer(format.get(), own, copy)) {
         return FOREIGN_TRAILER;
       }
       return judge(
           isAskedFor(own, request),
-          own.parameters().equals(subject.parameters()),
+          own.parameters().equals(parameters),
           isNamed(subject, digest.await()),
           format.get().coversEveryByte());
     } catch (Terms.Unusable e) {
@@ -208,7 +215,8 @@ public record SubjectCheck(
       SigningRequest request, FileSubject subject, DocumentDigests file) {
     return judge(
         request.matches(file.size(), file.under(request.algorithm().hashAlgorithm())),
-        subject.parameters().isEmpty(),
+        SignedPath.formatParameters(subject.parameters()).isEmpty()
+            && SignedPath.objection(request).isEmpty(),
         isNamed(subject, file),
         /* everyByte= */ true);
   }

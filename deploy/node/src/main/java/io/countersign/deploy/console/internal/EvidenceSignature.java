@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.offline.Findings;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayOutputStream;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -86,9 +88,9 @@ record EvidenceSignature(String extension, Octets content, boolean whole) {
           Optional.ofNullable(file.parameters().get(Terms.TIME))
               .map(Instant::parse)
               .orElse(Instant.EPOCH);
-      FormatOptions options =
-          new FormatOptions(key, request.algorithm(), List.of(), time, file.parameters());
-      if (!format.signingInput(request.dochash(), options).parameters().equals(file.parameters())) {
+      Map<String, String> stated = SignedPath.formatParameters(file.parameters());
+      FormatOptions options = new FormatOptions(key, request.algorithm(), List.of(), time, stated);
+      if (!format.signingInput(request.dochash(), options).parameters().equals(stated)) {
         return Optional.empty();
       }
       Prepared signed =

@@ -5,6 +5,7 @@ import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.wire.Wire;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,7 +28,9 @@ public record FileClaim(SigningRequest request, Optional<CopyComparison> match) 
     return subject != null
         && subject.size() > Wire.MAX_CONTENT
         && Formats.named(subject.format())
-            .map(format -> format.needsCopyIfLarge(subject.parameters()))
+            .map(
+                format ->
+                    format.needsCopyIfLarge(SignedPath.formatParameters(subject.parameters())))
             .orElse(true);
   }
 
@@ -65,7 +68,8 @@ public record FileClaim(SigningRequest request, Optional<CopyComparison> match) 
 
   private String standing() {
     if (isConfirmed()) {
-      return "confirmed by your copy, except the name";
+      return "confirmed by your copy, except the name"
+          + (SignedPath.of(request).isPresent() ? " and the directory" : "");
     }
     return "stated by the requester"
         + (match.isPresent() ? "" : ": check your own copy with --document FILE");

@@ -15,6 +15,7 @@ import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
@@ -30,8 +31,12 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 /**
  * Compares a request's files with those of the same names in the directory of a site's own builds,
@@ -68,36 +73,106 @@ public final class BuildFolder {
 
   /**
    * Compares all files of a request with the builds. A file that differs is reported before one
-   * that is missing.
+   * that is missing. Signed paths must all be found below one directory.
    */
   public Finding compare(Builds.Question question) {
     try {
-      List<String> names = question.files().stream().map(one -> fileName(one.request())).toList();
+      List<String> names =
+          question.files().stream().map(one -> NamedFile.nameOf(one.request())).toList();
       List<Path> closed = new ArrayList<>();
       Path builds = RebuilderFile.builds(node);
       KeyFacts key = keyOf(question, builds);
       Map<String, List<Path>> built = find(builds, Set.copyOf(names), closed);
-      List<String> missing = new ArrayList<>();
-      for (int slot = 0; slot < names.size(); slot++) {
-        Finding found = best(question, key, slot, built.getOrDefault(names.get(slot), List.of()));
-        if (found.state() == State.DIFFERS) {
+      List<Map<Path, List<Path>>> placed = new ArrayList<>();
+      Map<String, Map<Path, List<Path>>> byPath = byPath(builds, built);
+      Set<Path> tops = new TreeSet<>();
+      for (Builds.Wanted wanted : question.files()) {
+        Optional<String> objection = SignedPath.objection(wanted.request());
+        if (objection.isPresent()) {
+          return new Finding(State.DIFFERS, objection.get());
+        }
+        Map<Path, List<Path>> byTop =
+            SignedPath.of(wanted.request()).map(byPath::get).orElse(Map.of());
+        placed.add(byTop);
+        tops.addAll(byTop.keySet());
+      }
+      Finding result = MATCH;
+      for (Path top : tops.isEmpty() ? List.of(builds) : outermost(tops)) {
+        Finding found =
+            compareAll(
+                question,
+                key,
+                closed,
+                slot ->
+                    SignedPath.of(question.files().get(slot).request()).isPresent()
+                        ? placed.get(slot).getOrDefault(top, List.of())
+                        : built.getOrDefault(names.get(slot), List.of()));
+        if (found.state() == State.MATCHES) {
           return found;
         }
-        if (found.state() != State.MATCHES) {
-          missing.add(names.get(slot));
-        }
+        // A build that is right so far may be unfinished, and those that differ may be older.
+        result = result.state() == State.MISSING ? result : found;
       }
-      return missing.isEmpty()
-          ? MATCH
-          : new Finding(
-              State.MISSING,
-              "waits for its site's build of "
-                  + missing.get(0)
-                  + (missing.size() == 1 ? "" : " and " + (missing.size() - 1) + " more")
-                  + (closed.isEmpty() ? "" : "; it may not read " + closed.get(0)));
+      return result;
     } catch (IOException e) {
       return new Finding(State.MISSING, "cannot read its site's builds: " + Causes.of(e));
     }
+  }
+
+  private Finding compareAll(
+      Builds.Question question, KeyFacts key, List<Path> closed, IntFunction<List<Path>> copies)
+      throws IOException {
+    List<String> missing = new ArrayList<>();
+    for (int slot = 0; slot < question.files().size(); slot++) {
+      Finding found = best(question, key, slot, copies.apply(slot));
+      if (found.state() == State.DIFFERS) {
+        return found;
+      }
+      if (found.state() != State.MATCHES) {
+        missing.add(SignedPath.orName(question.files().get(slot).request()));
+      }
+    }
+    return missing.isEmpty()
+        ? MATCH
+        : new Finding(
+            State.MISSING,
+            "waits for its site's build of "
+                + missing.get(0)
+                + (missing.size() == 1 ? "" : " and " + (missing.size() - 1) + " more")
+                + (closed.isEmpty() ? "" : "; it may not read " + closed.get(0)));
+  }
+
+  /**
+   * Indexes files by their path below each directory that may be the top of a build, and then by
+   * that top.
+   */
+  private static Map<String, Map<Path, List<Path>>> byPath(
+      Path builds, Map<String, List<Path>> built) {
+    Map<String, Map<Path, List<Path>>> index = new HashMap<>();
+    for (Path file : built.values().stream().flatMap(List::stream).toList()) {
+      for (Path top = file.getParent();
+          top != null && top.startsWith(builds);
+          top = top.getParent()) {
+        index
+            .computeIfAbsent(
+                SignedPath.composed(top.relativize(file).toString()), unused -> new HashMap<>())
+            .put(top, List.of(file));
+      }
+    }
+    return index;
+  }
+
+  /**
+   * Drops each top that lies in another, so that {@code debug/tool} cannot stand in for {@code
+   * tool}.
+   */
+  private static List<Path> outermost(Set<Path> tops) {
+    return tops.stream()
+        .filter(
+            top ->
+                Stream.iterate(top.getParent(), Objects::nonNull, Path::getParent)
+                    .noneMatch(tops::contains))
+        .toList();
   }
 
   private static KeyFacts keyOf(Builds.Question question, Path builds) throws IOException {
@@ -106,12 +181,6 @@ public final class BuildFolder {
     return Files.isRegularFile(file)
         ? listed.with(Octets.of(TextFile.bytes(file, Wire.MAX_CONTENT)))
         : listed;
-  }
-
-  private static String fileName(SigningRequest request) {
-    return NamedFile.stated(request)
-        .map(NamedFile::name)
-        .orElseGet(() -> NamedFile.plain(request.name()));
   }
 
   private Finding best(Builds.Question question, KeyFacts signer, int slot, List<Path> files)
@@ -144,14 +213,17 @@ public final class BuildFolder {
         return ForeignTrailer.ends(file) ? unknown(file, ForeignTrailer.REASON) : MATCH;
       }
       return NamedFile.of(request).filter(named -> named.size() >= 0).isPresent()
-          ? differs(file, "it does not have the request's digest")
+          ? differs(request, "it does not have the request's digest")
           : unknown(file, "the request does not say how its bytes were made from the file");
     }
     // Machines' rules match the request's name, so that must be the file's name.
-    String prefix = subject.parameters().equals(Prepared.COMMENT_PART) ? "trusted comment of " : "";
+    String prefix =
+        SignedPath.formatParameters(subject.parameters()).equals(Prepared.COMMENT_PART)
+            ? "trusted comment of "
+            : "";
     if (!List.of(prefix + subject.name(), prefix + DetachedSignatures.shortName(file))
         .contains(NamedFile.plain(request.name()))) {
-      return differs(file, "the request has another name than its file");
+      return differs(request, "the request has another name than its file");
     }
     if (!prefix.isEmpty()
         && !MinisignFormat.hasDefaultComment(
@@ -159,7 +231,7 @@ public final class BuildFolder {
       return unknown(file, "no build confirms a --trusted-comment, so leave it out");
     }
     if (size != subject.size()) {
-      return differs(file, "it has %d bytes, not %d".formatted(size, subject.size()));
+      return differs(request, "it has %d bytes, not %d".formatted(size, subject.size()));
     }
     Optional<String> foreign = key.objection(subject.parameters());
     if (foreign.isPresent()) {
@@ -169,7 +241,7 @@ public final class BuildFolder {
     SubjectCheck check = SubjectCheck.ofCopy(request, key, wanted.content(), file);
     return switch (check.verdict()) {
       case CONFIRMED -> MATCH;
-      case SAME_CONTENT, DIFFERS, FALSE_CLAIM -> differs(file, check.detail());
+      case SAME_CONTENT, DIFFERS, FALSE_CLAIM -> differs(request, check.detail());
       case UNKNOWN -> unknown(file, check.detail());
     };
   }
@@ -180,9 +252,8 @@ public final class BuildFolder {
         "its site's build of %s cannot be compared: %s".formatted(file.getFileName(), why));
   }
 
-  private static Finding differs(Path file, String how) {
-    return new Finding(
-        State.DIFFERS, BuildDifference.reason(String.valueOf(file.getFileName()), how));
+  private static Finding differs(SigningRequest request, String how) {
+    return new Finding(State.DIFFERS, BuildDifference.reason(SignedPath.orName(request), how));
   }
 
   /**

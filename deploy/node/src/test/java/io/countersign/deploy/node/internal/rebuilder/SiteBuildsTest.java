@@ -78,6 +78,32 @@ class SiteBuildsTest {
     Files.move(staged, file, StandardCopyOption.REPLACE_EXISTING);
   }
 
+  private static SigningRequest tool(String directory) {
+    return request("tool")
+        .withSubject(
+            new FileSubject(
+                "tool",
+                4,
+                TestMandates.content("tool").sha256().hex(),
+                "raw",
+                Map.of("directory", directory)));
+  }
+
+  @Test
+  void signedPathsMustMatchWithinOneBuild() throws IOException {
+    build("1.0/x64/tool", "tool");
+    assertThat(look(tool("x64"), tool("arm64")).detail()).endsWith("build of arm64/tool");
+    build("1.0/arm64/tool", "other");
+    build("1.0/debug/arm64/tool", "tool");
+    assertThat(look(tool("arm64")).detail()).contains("arm64/tool differs");
+    build("1.1/x64/tool", "other");
+    build("1.1/arm64/tool", "tool");
+    assertThat(look(tool("x64"), tool("arm64")).state()).isEqualTo(State.DIFFERS);
+    build("1.1/x64/tool", "tool");
+    assertThat(look(tool("x64"), tool("arm64")).state()).isEqualTo(State.MATCHES);
+    assertThat(look(tool("arm64/../x64")).state()).isEqualTo(State.DIFFERS);
+  }
+
   @Test
   void aBatchPassesOnceEveryFileIsBuilt() throws IOException {
     SigningRequest[] batch = {request("a.rpm"), request("b.rpm")};
