@@ -3,6 +3,7 @@ package io.countersign.client.internal;
 import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -26,9 +27,6 @@ public record Prepared(
 
   /** The parameters in the subject of that second request. */
   public static final Map<String, String> COMMENT_PART = Map.of("part", "comment");
-
-  /** The parameter of a subject that holds a signed path. */
-  public static final String DIRECTORY = "directory";
 
   /** The key in the state of a sentence that the requester should read. */
   public static final String NOTICE = "notice";
@@ -90,7 +88,7 @@ public record Prepared(
     }
     FileSubject file = toBeSigned.subject().get();
     Map<String, String> stated = new HashMap<>(file.parameters());
-    stated.keySet().retainAll(Set.of(DIRECTORY));
+    stated.keySet().retainAll(Set.of(SignedPath.DIRECTORY));
     stated.putAll(COMMENT_PART);
     return bytes.withSubject(with(file, stated));
   }
@@ -101,9 +99,13 @@ public record Prepared(
    * @throws IllegalArgumentException if the subject cannot hold it
    */
   public Prepared inDirectory(String directory) {
+    if (!SignedPath.isDirectory(directory)) {
+      throw new IllegalArgumentException(
+          "a name has a space at one end, or a character that could mislead approvers");
+    }
     FileSubject file = toBeSigned.subject().orElseThrow();
     Map<String, String> stated = new HashMap<>(file.parameters());
-    stated.put(DIRECTORY, directory);
+    stated.put(SignedPath.DIRECTORY, directory);
     return new Prepared(toBeSigned.withSubject(with(file, stated)), state, parameters);
   }
 

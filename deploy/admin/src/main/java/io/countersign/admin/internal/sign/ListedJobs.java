@@ -26,6 +26,7 @@ import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
+import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -218,7 +219,7 @@ final class ListedJobs {
       // The names of the results decide the order of a batch's entries.
       item.rule().result().ifPresent(name -> subject.put("result", name));
       if (files.list().signedPaths()) {
-        subject.put(Prepared.DIRECTORY, files.directory(item));
+        subject.put(SignedPath.DIRECTORY, files.directory(item));
       }
       all.merge(ListedFiles.portable(item.input()), digest(subject), String::concat);
     }
@@ -248,7 +249,8 @@ final class ListedJobs {
     }
   }
 
-  private AdminException mistake(ListedFiles.Item item, Reason reason, String cause) {
+  private AdminException mistake(ListedFiles.Item item, Reason reason, String failure) {
+    String cause = SigningList.inSettings(failure);
     String name = item.input().toString();
     return SigningList.mistake(
         files.list().file(),

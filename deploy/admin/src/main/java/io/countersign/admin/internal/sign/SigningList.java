@@ -107,6 +107,16 @@ public record SigningList(
     return ListedFiles.absolute(from).relativize(ListedFiles.absolute(input));
   }
 
+  /** Rewrites the options that a format's message advises as the settings of a rule. */
+  public static String inSettings(String message) {
+    return message
+        .replaceAll("(?<!\\S)--(add-signature|no-attributes|pem|binary|bundle)\\b", "'$1 = true'")
+        .replaceAll("(?<!\\S)--(as|certificate|hash) (cms|CHAIN\\.pem|sha\\d+)", "'$1 = $2'")
+        .replaceAll(
+            "(?<!\\S)--(certificate|timestamp-url|hash|scheme|key|namespace|description)(?![\\w-])",
+            "'$1'");
+  }
+
   /** Returns a message about the whole list. */
   String about(String what) {
     return file + ": " + SafeText.line(what);
