@@ -24,3 +24,7 @@ says 0 'its requester ended it' cs request grant end "${grant:0:12}"
 says 0 'its requester cancelled it' cs request cancel "$(cs request grant --count 1 --valid 1h 2>said)"
 says 3 'its requester ended it' cs sign one.txt --grant "$grant" --output late.sig
 absent three.txt.sig late.sig
+# A partly finished command goes on under the next grant.
+partly=(cs sign one.txt two.txt --as openpgp --evidence --grant)
+says 3 'used up' "${partly[@]}" "$(cs request grant --count 1 --valid 1h 2>said)"
+says 0 'one.txt was already signed' "${partly[@]}" "$(cs request grant --count 1 --valid 1h 2>said)"

@@ -2,8 +2,9 @@
 # Jobs of one CI run share a list's release without its pending files. Its batches stand or fall together.
 mkdir -p dist/{x86,arm}
 for arch in x86 arm; do echo "for $arch" >dist/$arch/app.tar; done
+echo theirs >dist/arm/vendor.tar
 cat >signing.conf <<END
-from = dist, console = "https://console.example.org"
+from = dist, signed-paths = true, except = "**/vendor.tar", console = "https://console.example.org"
 sign = [
   { files = "**/*.tar", as = openpgp, key = release }
   { files = "**/*.tar", as = minisign, key = ed }

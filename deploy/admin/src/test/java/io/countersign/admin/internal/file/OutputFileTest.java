@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,20 @@ class OutputFileTest {
       }
     }
     assertThat(input).hasContent("the only copy");
+  }
+
+  @Test
+  @EnabledOnOs({OS.LINUX, OS.MAC})
+  void aCopyOfAProgramIsExecutable() throws Exception {
+    Path program = Files.writeString(folder.resolve("program"), "code");
+    Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxrwxrwx"));
+    Path copy = folder.resolve("copy");
+
+    output(copy, Existing.KEEP)
+        .writeStaged(file -> Files.writeString(file, "signed"), Optional.of(program));
+
+    assertThat(Files.getPosixFilePermissions(copy))
+        .isEqualTo(PosixFilePermissions.fromString("rwxr-xr-x"));
   }
 
   @Test

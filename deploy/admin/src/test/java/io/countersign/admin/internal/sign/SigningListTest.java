@@ -5,11 +5,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.AdminException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +25,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SigningListTest {
+  private static final String COPY = "{ files = a.rpm, as = rpm, key = a }\n";
+
   @TempDir Path folder;
 
   @BeforeEach
@@ -106,6 +115,12 @@ class SigningListTest {
           { files = "../*", key = a }                      | leaves the directory
           { files = app.tar, key = b }                     | also the result of line 3
           { files = a.rpm, key = a, as = rpm }             | would replace
+          { files = a.rpm, key = a, except = "*.rpm" }     | leaves the rule no file
+          { files = a.rpm, key = a, except = "[a" }        | is not a pattern
+          { files = a.rpm, key = a, result = "../{name}" } | without a directory
+          { files = a.rpm, key = a, result = "{file}.s" }  | without a directory
+          { files = "*", key = a, result = one.sig }       | also the result of line 4
+          ], signed-paths = 1, console = [                 | true or false
           """)
   void aMistakeNamesItsLine(String rule, String cause) {
     assertThatThrownBy(() -> results("dist", "{ files = app.tar, key = a }\n" + rule))
@@ -120,6 +135,121 @@ class SigningListTest {
 
     assertThat(results(list.getBytes(StandardCharsets.UTF_8)))
         .containsExactly("out/dist/orders.pending.sig");
+  }
+
+  @Test
+  void exceptionsAndResultNamesApply() throws IOException {
+    String rules =
+        """
+        { files = "**/*.rpm", except = a.rpm, as = rpm, key = a }
+        { files = "*.rpm", as = openpgp, key = a }
+        { files = "*.rpm", as = openpgp, key = b, result = "{name}.new.asc" }
+        ], except = [ "**/y/**"
+        """;
+    assertThat(results("out", rules))
+        .containsExactly("out/a.rpm.asc", "out/x/a.rpm", "out/a.rpm.new.asc");
+  }
+
+  private ListFindings findings(String rules) throws IOException {
+    Path list = Files.writeString(folder.resolve("signing.conf"), text("out", rules));
+    return new ListFindings(ListedFiles.of(SigningList.read(list)));
+  }
+
+  private static String hex(String hash, String text) throws NoSuchAlgorithmException {
+    return HexFormat.of()
+        .formatHex(MessageDigest.getInstance(hash).digest(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          files = "*.{rpm, tar}"                       | line 3: ' tar' in
+          files = "{x,z}/*.{rpm}"                      | line 3: 'z' in
+          files = "{[a,b],c}.rpm"                      | line 3: 'c' in
+          files = ["a.rpm", "*.tar"], except = app.tar | line 3: '*.tar' selects no file
+          files = a.rpm, except = b.rpm                | line 3: 'b.rpm' selects no file
+          files = "**/a.rpm"                           | signed-paths = true
+          """)
+  void aLikelyMistakeGivesOneWarning(String settings, String words) throws IOException {
+    assertThat(findings("{ key = a, " + settings + " }").beforeSigning(false))
+        .filteredOn(line -> line.startsWith("warning: "))
+        .singleElement()
+        .asString()
+        .contains(words);
+  }
+
+  @Test
+  void unsignedFilesAreCounted() throws IOException {
+    assertThat(
+            findings(
+                    "{ files = \"**/*.rpm\", key = a } ], signed-paths = true, except = [ x/y/b.rpm")
+                .beforeSigning(false))
+        .satisfiesExactly(
+            line -> assertThat(line).contains("no rule takes 2 files", ".hidden.rpm", "app.tar"),
+            line -> assertThat(line).contains("leaves out 1 file", "b.rpm"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          SUMS       | SHA-256 | UTF-8  | HEX *a.rpm
+          SUMS       | SHA-512 | UTF-8  | SHA512 (a.rpm) = HEX
+          hashes.txt | SHA-256 | UTF-16 | SHA256 UPPER a.rpm
+          a.rpm.sha1 | SHA-1   | UTF-8  | HEX
+          a.rpm.md5  | MD5     | UTF-8  | HEX
+          index.gz   | SHA-256 | UTF-8  | <checksum>HEX</checksum>
+          latest.yml | SHA-512 | UTF-8  | sha512: BASE64
+          a.jsonl    | SHA-256 | UTF-8  | {"payload":"STATEMENT"}
+          """)
+  void aSignedDigestOfAChangedFileIsRejected(String name, String hash, String charset, String form)
+      throws Exception {
+    for (String described : List.of("a.rpm", "app.tar")) {
+      String hex = hex(hash, described);
+      Base64.Encoder base64 = Base64.getEncoder();
+      String text =
+          form.replace("HEX", hex)
+              .replace("UPPER", hex.toUpperCase(Locale.ROOT))
+              .replace("BASE64", base64.encodeToString(HexFormat.of().parseHex(hex)))
+              .replace(
+                  "STATEMENT",
+                  base64.encodeToString(
+                      ("{\"sha256\":\"" + hex + "\"}").getBytes(StandardCharsets.UTF_8)));
+      try (OutputStream file = Files.newOutputStream(folder.resolve("dist/" + name));
+          OutputStream out = name.endsWith(".gz") ? new GZIPOutputStream(file) : file) {
+        out.write(text.getBytes(Charset.forName(charset)));
+      }
+      assertThat(findings(COPY + "{ files = " + name + ", key = a }").rejections())
+          .hasSize(described.equals("a.rpm") ? 1 : 0)
+          .allSatisfy(line -> assertThat(line).contains("line 4: ", name, "line 3 changes"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a.rpm", "repodata/repomd.xml"})
+  void aDetachedSignatureOverAChangedFileIsRejected(String name) throws IOException {
+    create(name);
+    assertThat(findings(COPY + "{ files = " + name + ", key = a }").rejections()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a.rpm.sha1", "a.rpm.asc"})
+  void anUnsignedCompanionIsRejectedUntilItIsMadeAgain(String name) throws Exception {
+    Files.writeString(folder.resolve("dist/" + name), hex("SHA-1", "a.rpm"));
+    assertThat(findings(COPY).rejections()).hasSize(1);
+    create("../out/" + name);
+    assertThat(findings(COPY).rejections()).isEmpty();
+  }
+
+  @Test
+  void aFileThatMayNotBePublishedOnlyWarns() throws Exception {
+    Files.writeString(folder.resolve("dist/build.log"), hex("SHA-256", "a.rpm"));
+    assertThat(findings(COPY).rejections()).isEmpty();
+    assertThat(findings(COPY).warnings()).first().asString().contains("warning: ", "build.log");
   }
 
   @Test

@@ -18,6 +18,8 @@ import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpServer;
 import io.countersign.client.ClientException;
 import io.countersign.client.FileFormat;
+import io.countersign.client.internal.Ticker;
+import io.countersign.client.internal.cms.TimestampRetries;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -27,6 +29,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
@@ -182,6 +185,49 @@ class TimestampUrlTest {
               assertThat(e.transientFailure()).isEqualTo(passing);
               assertThat(String.valueOf(e.getMessage()).contains("again")).isEqualTo(passing);
             });
+  }
+
+  @Test
+  void aBusyAuthorityIsAskedAgainWithinTheWait() throws IOException, InterruptedException {
+    List<Duration> pauses = new CopyOnWriteArrayList<>();
+    Ticker clock =
+        new Ticker() {
+          @Override
+          public long nanoTime() {
+            return pauses.stream().mapToLong(Duration::toNanos).sum();
+          }
+
+          @Override
+          public void sleep(Duration time) {
+            pauses.add(time);
+          }
+        };
+    String address =
+        serve(
+            exchange -> {
+              exchange.getResponseHeaders().set("Retry-After", "100");
+              List.of(status(429), status(503), status(502), stamping(PKCS1))
+                  .get(pauses.size())
+                  .handle(exchange);
+            });
+    TimestampRetries.Step step = () -> rehearse(stamped(CMS, "http://" + address), jar());
+
+    assertThatThrownBy(
+            () -> new TimestampRetries(clock.after(Duration.ofSeconds(150)), line -> {}).run(step))
+        .hasMessageContaining("status 503");
+    new TimestampRetries(clock.after(Duration.ofSeconds(250)), line -> {}).trial(step);
+    assertThat(pauses).hasSize(3).containsOnly(Duration.ofSeconds(100));
+  }
+
+  @Test
+  void aResultWithoutTheWantedStampIsNoticed() throws IOException {
+    Path input = jar();
+    for (FileFormat plain : List.of(CMS, JAR)) {
+      FileFormat wanted = stamped(plain, "http://" + serve(stamping(PKCS1)));
+      FormatSigning signing = new FormatSigning(wanted, KEY.key(), input, Signings.NOW);
+      assertThat(signing.unstamped(sign(plain, KEY, input))).hasSize(1);
+      assertThat(signing.unstamped(sign(wanted, KEY, input))).isEmpty();
+    }
   }
 
   @Test
