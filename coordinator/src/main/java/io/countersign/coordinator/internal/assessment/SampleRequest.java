@@ -108,7 +108,9 @@ public record SampleRequest(String requester, Set<String> barred) {
               purpose -> documents.stream().flatMap(name -> request(key, purpose, name, requester)))
           .filter(admitted.and(request -> RequesterRights.allow(policy, request)))
           .forEach(request -> found.add(judge(policy, machines, request)));
-      // No later sample could do better. A person's does not end the search: a card can be lost.
+      // Stops at a sample for which every approver counts, because no sample can be better.
+      // If the requester is a person, the search goes on: that person may lose their card, and the
+      // key then depends on the other requesters.
       SampleRequest ideal = new SampleRequest(requester, Set.of());
       if (found.contains(ideal) && policy.person(requester).isEmpty()) {
         return List.of(ideal);
