@@ -36,8 +36,14 @@ public final class RequestIndex {
   private static final Comparator<RequestView> NEWEST =
       Comparator.comparingLong(RequestView::accepted).reversed();
 
-  /** The actor of an ended request that still holds more content than this is stopped at once. */
-  private static final int KEPT_BYTES_MAX = 64 * 1024;
+  /** An ended batch still holds its list, which counts as large from this size on. */
+  private static final int LARGE_BYTES = 64 * 1024;
+
+  /**
+   * The most actors of such batches. Each entry's evidence needs the list, and would otherwise
+   * replay the events of all entries.
+   */
+  private static final int LARGE_KEPT = 2;
 
   private final CoordinatorLimits limits;
   private final Set<Octets> known = new HashSet<>();
@@ -47,6 +53,7 @@ public final class RequestIndex {
   private final Map<Octets, RequestView> endedViews = new LinkedHashMap<>();
   private final Map<Octets, ActorRef<RequestCommand>> running = new HashMap<>();
   private final Set<Octets> endedRunning = new LinkedHashSet<>();
+  private final Deque<Octets> endedLarge = new ArrayDeque<>();
   private final Deque<Octets> toRecover = new ArrayDeque<>();
   private final Deque<Octets> toRemember = new ArrayDeque<>();
   private final Set<Octets> recovering = new HashSet<>();
@@ -262,7 +269,18 @@ public final class RequestIndex {
     forgetOldest();
     endedRunning.remove(id);
     endedRunning.add(id);
-    return retired(recovered || bytes > KEPT_BYTES_MAX ? Optional.of(id) : Optional.empty());
+    return retired(recovered ? Optional.of(id) : displacedBy(id, bytes));
+  }
+
+  /** Counts a large ended batch as kept, and returns the one that must make room for it. */
+  private Optional<Octets> displacedBy(Octets id, long bytes) {
+    if (bytes > LARGE_BYTES) {
+      endedLarge.remove(id);
+      endedLarge.add(id);
+    }
+    return endedLarge.size() > LARGE_KEPT
+        ? Optional.of(endedLarge.remove()).filter(endedRunning::contains)
+        : Optional.empty();
   }
 
   private List<ActorRef<RequestCommand>> retired(Optional<Octets> atOnce) {

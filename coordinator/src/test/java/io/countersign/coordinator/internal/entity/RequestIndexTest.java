@@ -160,6 +160,19 @@ class RequestIndexTest {
   }
 
   @Test
+  void keepsTheLastTwoLargeBatchesForTheirEvidence() {
+    RequestBench bench = RequestBench.releasing();
+    bench.answerAll();
+    bench.compute();
+    index.started(ID, actor.getRef());
+
+    assertThat(index.seen(ID, bench.view(), 700_000)).isEmpty();
+    assertThat(index.seen(id(2), bench.view(), 700_000)).isEmpty();
+    assertThat(index.seen(id(3), bench.view(), 0)).isEmpty();
+    assertThat(index.seen(id(4), bench.view(), 700_000)).containsExactly(actor.getRef());
+  }
+
+  @Test
   void passesOverWhatIsNoRequest() {
     index.toRecover(() -> List.of("index|1", "request|", "request|xyz"));
 
