@@ -11,6 +11,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -111,6 +112,23 @@ class PackagedLauncherTest {
   void fileNamesAreUtf8WhereTheLocaleKnowsOnlyAscii() throws Exception {
     for (String locale : List.of("C", "POSIX", "xx_XX.UTF-8")) {
       assertThat(run(locale, "status")).as(locale).contains("LC_ALL=C.UTF-8 ");
+    }
+  }
+
+  @Test
+  void aListAndItsCopyCountByTheSizeOfTheirDirectory() throws Exception {
+    Path dist = Files.createDirectory(home.resolve("dist"));
+    Path list = Files.writeString(home.resolve("signing.conf"), "from = \"" + dist + "\"\r\n");
+    for (int size : List.of(100, 17 << 20)) {
+      byte[] incompressible = new byte[size];
+      new Random(1).nextBytes(incompressible);
+      Files.write(dist.resolve("file"), incompressible);
+      for (String command :
+          List.of("sign --list " + list, "verify --list=" + list, "approve --document " + dist)) {
+        assertThat(run("C", command).contains("TieredStopAtLevel=1 -XX:Tier3"))
+            .as(command)
+            .isEqualTo(size == 100);
+      }
     }
   }
 
