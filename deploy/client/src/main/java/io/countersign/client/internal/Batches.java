@@ -52,12 +52,12 @@ public final class Batches {
   private static final int ENTRIES_PER_CONNECTION = 8;
 
   /** A longer document takes one of the few uploads that a coordinator allows a requester. */
-  private static final int SHORT_BYTES = 8 * 1024;
+  static final int SHORT_BYTES = 8 * 1024;
 
   /** An approved batch needs no people, so each entry gets at least this long. */
   private static final Duration ENTRY_WAIT = Duration.ofSeconds(15);
 
-  /** The list travels with every entry, and into its evidence, so it encloses little text. */
+  /** The list is part of each entry's evidence, so it encloses little text. */
   private static final int MOST_TEXT_BYTES = 16 * 1024;
 
   private static final int OPENPGP_TRAILER_BYTES = 41;
@@ -92,31 +92,54 @@ public final class Batches {
    */
   public static SignedRequest request(
       RingAccess access, String key, List<ToBeSigned> items, SigningOptions options) {
+    SignedRequest request = uncheckedRequest(access, key, items, options);
+    items.forEach(item -> requireSignable(access, key, item, options));
+    return request;
+  }
+
+  /**
+   * As {@link #request}, for items that each passed {@link #requireSignable} while it was whole.
+   */
+  public static SignedRequest uncheckedRequest(
+      RingAccess access, String key, List<ToBeSigned> items, SigningOptions options) {
     boolean subjects =
         items.stream().anyMatch(item -> item.subject().isPresent()) && access.takesSubjects();
     byte[] list = list(items, subjects, /* texts= */ true).toByteArray();
     if (list.length > Mandate.MAX_BYTES) {
-      throw new FormatException("the list of this batch exceeds 1 MiB: sign fewer files at once");
-    }
-    Ring.KeySet keySet = access.keySet(key);
-    for (ToBeSigned item : items) {
-      // The list has only a document's digest, so the ring would apply this rule after approval.
-      if (RequestKind.of(item.purpose()) == RequestKind.DOCUMENT
-          && !keySet.record().signsAnything()) {
-        Optional<SigningRule.Violation> violation =
-            SigningRule.check(
-                keySet,
-                access.request(key, Subjects.asSent(item, subjects), options),
-                item.content().orElse(null));
-        if (violation.isPresent()) {
-          throw MandateSupport.refusal(item.name() + ": " + violation.get().detail());
-        }
-      }
+      throw new FormatException(
+          "the list of this batch exceeds 1 MiB: sign fewer files at once; "
+              + room(items.size(), list.length));
     }
     String name =
         "batch of " + items.size() + ": " + items.get(0).name() + (items.size() > 1 ? ", ..." : "");
     return access.request(
         key, ToBeSigned.of(name, Batch.PURPOSE, items.get(0).algorithm(), list), options);
+  }
+
+  /**
+   * Applies the key's rule to a document. The list has only its digest, so the ring would do that
+   * only after approval.
+   *
+   * @throws ClientException if the key would refuse it
+   */
+  public static void requireSignable(
+      RingAccess access, String key, ToBeSigned item, SigningOptions options) {
+    Ring.KeySet keySet = access.keySet(key);
+    if (RequestKind.of(item.purpose()) == RequestKind.DOCUMENT
+        && !keySet.record().signsAnything()) {
+      Optional<SigningRule.Violation> violation =
+          SigningRule.check(
+              keySet, access.request(key, item, options), item.content().orElse(null));
+      if (violation.isPresent()) {
+        throw MandateSupport.refusal(item.name() + ": " + violation.get().detail());
+      }
+    }
+  }
+
+  /** Estimates how many entries of a list that is too long would fit, for an error message. */
+  static String room(int entries, int listBytes) {
+    return "about %d of these %d fit"
+        .formatted((long) entries * Mandate.MAX_BYTES / listBytes, entries);
   }
 
   /**
@@ -257,33 +280,36 @@ public final class Batches {
       Duration wait,
       Consumer<Answer> seen)
       throws InterruptedException {
-    return run(access, parent, items, wait, seen, (slot, use) -> {});
+    return run(access, parent, BatchItems.of(items), wait, seen, (slot, use) -> {});
   }
 
   /** Does the same, and hands over each entry's answer while later ones are being signed. */
   public static Result run(
       RingAccess access,
       SignedRequest parent,
-      List<ToBeSigned> items,
+      BatchItems items,
       Duration wait,
       Consumer<Answer> seen,
       Listener each)
       throws InterruptedException {
-    Mandate mandate = mandate(parent, items);
+    Mandate mandate = mandate(parent, items.listed());
+    int count = items.kept().size();
     MandateSupport.require(access);
     Instant deadline = Instant.now().plus(wait);
     Answer batch =
         access.submitter().send(parent, Optional.of(mandate.content()), Map.of(), wait, seen);
     if (!Submitter.isApproved(batch) && !batch.status().state().equals("completed")) {
-      return new Result(batch, Collections.nCopies(items.size(), Optional.empty()));
+      return new Result(batch, Collections.nCopies(count, Optional.empty()));
     }
-    Entries entries = new Entries(access, mandate, batch, deadline, new AtomicBoolean());
-    Ranges ranges = entries.ranges(items);
+    Entries entries =
+        new Entries(access, mandate, items, batch, deadline, new Uploads(), new AtomicBoolean());
+    Ranges ranges = entries.ranges();
     List<Callable<Answer>> calls =
-        IntStream.range(0, items.size())
-            .<Callable<Answer>>mapToObj(slot -> () -> entries.sign(slot, items.get(slot), ranges))
+        IntStream.range(0, count)
+            .<Callable<Answer>>mapToObj(slot -> () -> entries.sign(slot, ranges))
             .toList();
-    return new Result(batch, all(calls, atOnce(items), each));
+    int atOnce = Math.max(LEAST_AT_ONCE, Math.min(MOST_AT_ONCE, count / ENTRIES_PER_CONNECTION));
+    return new Result(batch, all(calls, atOnce, each));
   }
 
   /**
@@ -292,17 +318,18 @@ public final class Batches {
    * @param stalled set once an entry could not be finished, after which the others do not wait
    */
   private record Entries(
-      RingAccess access, Mandate mandate, Answer batch, Instant deadline, AtomicBoolean stalled) {
-    /** Returns the ranges of the short entries, if these fill one. */
-    Ranges ranges(List<ToBeSigned> items) {
-      List<Integer> slots =
-          IntStream.range(0, items.size())
-              .filter(slot -> !isLong(items.get(slot)))
-              .boxed()
-              .toList();
+      RingAccess access,
+      Mandate mandate,
+      BatchItems items,
+      Answer batch,
+      Instant deadline,
+      Uploads uploads,
+      AtomicBoolean stalled) {
+    Ranges ranges() {
       return new Ranges(
-          slots.size() < Ranges.SIZE ? List.of() : slots,
-          slot -> submission(slot, items.get(slot)),
+          Ranges.plan(items.kept().size(), items::enclosedBytes),
+          uploads,
+          slot -> submission(slot, items.whole(slot).toBeSigned()),
           range ->
               access
                   .coordinators()
@@ -316,12 +343,18 @@ public final class Batches {
           Map.of("mandate", mandate.parent().id().hex(), "slot", slot));
     }
 
-    Answer sign(int slot, ToBeSigned item, Ranges ranges) throws InterruptedException {
+    Answer sign(int slot, Ranges ranges) throws InterruptedException {
       Optional<Answer> ended = stalled.get() ? Optional.empty() : ranges.ended(slot);
-      return ended.isPresent() ? ended.get() : signAlone(slot, item);
+      if (ended.isPresent()) {
+        return ended.get();
+      }
+      return items.enclosedBytes(slot) > SHORT_BYTES
+          ? uploads.inTurn(() -> signAlone(slot))
+          : signAlone(slot);
     }
 
-    private Answer signAlone(int slot, ToBeSigned item) throws InterruptedException {
+    private Answer signAlone(int slot) throws InterruptedException {
+      ToBeSigned item = items.whole(slot).toBeSigned();
       SignedRequest use = access.pending().sign(request(slot, item));
       Duration left = Duration.between(Instant.now(), deadline);
       Duration wait = stalled.get() ? Duration.ZERO : Collections.max(List.of(left, ENTRY_WAIT));
@@ -375,20 +408,6 @@ public final class Batches {
           .put("reason", reason);
       return Answer.of(Json.write(view));
     }
-  }
-
-  /**
-   * Returns the number of entries to keep in progress. Few of them may enclose a long document:
-   * more would exceed the requester's quotas of uploads and bytes, and be turned away as busy.
-   */
-  static int atOnce(List<ToBeSigned> items) {
-    long longDocuments = items.stream().filter(Batches::isLong).count();
-    int most = longDocuments > LEAST_AT_ONCE ? LEAST_AT_ONCE : MOST_AT_ONCE;
-    return Math.max(LEAST_AT_ONCE, Math.min(most, items.size() / ENTRIES_PER_CONNECTION));
-  }
-
-  private static boolean isLong(ToBeSigned item) {
-    return item.content().isPresent() && item.size() > SHORT_BYTES;
   }
 
   private static List<Optional<Answer>> all(List<Callable<Answer>> calls, int atOnce, Listener each)

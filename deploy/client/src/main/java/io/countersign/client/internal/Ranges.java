@@ -3,11 +3,13 @@ package io.countersign.client.internal;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.client.ClientException;
 import io.countersign.protocol.evidence.Json;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
+import java.util.function.IntToLongFunction;
 
 /**
  * The submission of a batch's entries in ranges, with one call for each range. An entry that its
@@ -18,10 +20,17 @@ final class Ranges {
   /**
    * Half of the entries in progress, so that the ring works on one range while the next is made.
    */
-  static final int SIZE = 32;
+  private static final int SIZE = 32;
+
+  /**
+   * The most content in a range. In base64, with the longest requests, that is 1.4 of a body's 2
+   * MiB.
+   */
+  private static final int CONTENT_BYTES = 768 * 1024;
 
   private final Map<Integer, Range> bySlot = new HashMap<>();
   private final IntFunction<Map<String, Object>> submission;
+  private final Uploads uploads;
   private final Call call;
 
   /** True once a coordinator has refused a whole call, as one of 0.2.0 does. */
@@ -36,16 +45,43 @@ final class Ranges {
   private record Results(List<JsonNode> entries) {}
 
   /**
-   * @param slots the entries that may travel in ranges
+   * @param plan the slots of each range
    * @param submission makes the body that submits an entry
    */
-  Ranges(List<Integer> slots, IntFunction<Map<String, Object>> submission, Call call) {
+  Ranges(
+      List<List<Integer>> plan,
+      Uploads uploads,
+      IntFunction<Map<String, Object>> submission,
+      Call call) {
     this.submission = submission;
+    this.uploads = uploads;
     this.call = call;
-    for (int from = 0; from < slots.size(); from += SIZE) {
-      Range range = new Range(slots.subList(from, Math.min(from + SIZE, slots.size())));
+    for (List<Integer> slots : plan) {
+      Range range = new Range(slots);
       range.slots.forEach(slot -> bySlot.put(slot, range));
     }
+  }
+
+  /** Divides a batch into ranges. A small batch has none, and a very long entry is in none. */
+  static List<List<Integer>> plan(int count, IntToLongFunction enclosedBytes) {
+    if (count < SIZE) {
+      return List.of();
+    }
+    List<List<Integer>> plan = new ArrayList<>();
+    long room = 0;
+    for (int slot = 0; slot < count; slot++) {
+      long bytes = enclosedBytes.applyAsLong(slot);
+      if (bytes > CONTENT_BYTES) {
+        continue;
+      }
+      if (plan.isEmpty() || bytes > room || plan.get(plan.size() - 1).size() == SIZE) {
+        plan.add(new ArrayList<>());
+        room = CONTENT_BYTES;
+      }
+      plan.get(plan.size() - 1).add(slot);
+      room -= bytes;
+    }
+    return plan;
   }
 
   /** Returns an entry's final answer, if its range got one. The first caller submits the range. */
@@ -80,7 +116,7 @@ final class Ranges {
     }
 
     private void send() throws InterruptedException {
-      byte[] json = call.post(slots.stream().map(submission::apply).toList());
+      byte[] json = uploads.inTurn(() -> call.post(slots.stream().map(submission::apply).toList()));
       List<JsonNode> results = Json.readIgnoringUnknown("api", json, Results.class).entries();
       for (int i = 0; i < Math.min(slots.size(), results.size()); i++) {
         if (results.get(i).has("state")) {

@@ -158,7 +158,10 @@ public final class ReleaseRequests {
     Octets list = Batches.releaseList(entries, access.takesSubjects());
     if (list.length() > Mandate.MAX_BYTES) {
       throw new FormatException(
-          "the batch for key " + key + " exceeds 1 MiB: move some files to another list");
+          "the batch for key "
+              + key
+              + " exceeds 1 MiB: move some files to another list; "
+              + Batches.room(entries.size(), list.length()));
     }
     ToBeSigned bytes =
         ToBeSigned.of(name, Batch.PURPOSE, entries.get(0).algorithm(), list.toByteArray());

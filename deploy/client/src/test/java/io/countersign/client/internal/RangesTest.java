@@ -28,7 +28,8 @@ class RangesTest {
   private List<Integer> left(IntFunction<String> result) throws InterruptedException {
     Ranges ranges =
         new Ranges(
-            IntStream.range(1, 70).boxed().toList(),
+            Ranges.plan(70, slot -> slot == 0 ? 1_000_000 : 20_000),
+            new Uploads(),
             slot -> Map.of("slot", slot),
             entries -> {
               callSizes.add(entries.size());
@@ -80,5 +81,11 @@ class RangesTest {
                   return view(slot, "signed");
                 }))
         .isEqualTo(IntStream.rangeClosed(0, 32).boxed().toList());
+  }
+
+  @Test
+  void longerEntriesMakeShorterRanges() {
+    assertThat(Ranges.plan(32, slot -> 100_000)).map(List::size).containsExactly(7, 7, 7, 7, 4);
+    assertThat(Ranges.plan(31, slot -> 0)).isEmpty();
   }
 }

@@ -2,7 +2,10 @@ package io.countersign.admin.internal.sign;
 
 import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.client.internal.Deadline;
+import io.countersign.client.internal.Prepared;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.util.Optional;
 
 /** Signing one document into one output. */
 public interface FileJob extends JobSigning.Job {
@@ -23,4 +26,10 @@ public interface FileJob extends JobSigning.Job {
 
   /** Lets the job wait for a busy time-stamp authority until then. */
   default void retryUntil(Deadline end) {}
+
+  /**
+   * Makes the bytes of an earlier preparation again, from the input as it is now. Any thread may
+   * call it.
+   */
+  Optional<Octets> content(Prepared earlier) throws IOException;
 }

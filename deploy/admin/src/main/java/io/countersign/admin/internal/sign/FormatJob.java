@@ -8,11 +8,13 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.cms.TimestampRetries;
 import io.countersign.client.internal.formats.FormatSigning;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 
 /** A signature in a standard format. */
 public final class FormatJob implements FileJob {
@@ -68,6 +70,11 @@ public final class FormatJob implements FileJob {
       session.listener().progress(name + ": " + prepared.state(Prepared.NOTICE));
     }
     return prepared;
+  }
+
+  @Override
+  public Optional<Octets> content(Prepared earlier) throws IOException {
+    return signing.prepare(earlier.time()).toBeSigned().content();
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.countersign.client.Outcome;
 import io.countersign.client.RequestStatus;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.BatchItems;
 import io.countersign.client.internal.Batches;
 import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.Prepared;
@@ -230,14 +231,16 @@ public final class ListSigning {
   /** Has the entries of an approved batch signed, and returns the batch's state. */
   private String collect(ReleaseRequests.Asked batch, List<ListedFiles.Item> items, Deadline end)
       throws InterruptedException {
+    BatchItems entries =
+        new BatchItems(batch.items(), (slot, item) -> jobs.of(items.get(slot)).content(item));
     Batches.Result result =
         Batches.run(
             session.access(),
             batch.request(),
-            batch.entries(),
+            entries,
             end.remaining(),
             seen -> {},
-            (slot, use) -> deliver(items.get(slot), batch.items().get(slot), use));
+            (slot, use) -> deliver(items.get(slot), entries.whole(slot), use));
     for (int slot = 0; slot < items.size(); slot++) {
       if (result.uses().get(slot).isEmpty()) {
         note(items.get(slot), Reply.of(result.parent(), /* done= */ false));

@@ -10,6 +10,7 @@ import io.countersign.client.FileFormat;
 import io.countersign.client.FormatException;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.BatchItems;
 import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
@@ -153,7 +154,7 @@ final class ListedJobs {
                     read.size(),
                     read.digest(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256)));
       }
-      return new RawJob(session, rule.key(), name, bytes, target);
+      return new RawJob(session, rule.key(), name, bytes, target).rereading(source);
     }
     Signer signer = signers.get(rule);
     if (signer == null) {
@@ -182,8 +183,13 @@ final class ListedJobs {
   /** Returns the bytes to be signed, after checking that their key would sign them. */
   List<Prepared> prepare(List<ListedFiles.Item> items, Instant time) throws InterruptedException {
     List<Prepared> all = new ArrayList<>();
+    BatchItems.Budget budget = new BatchItems.Budget(files.byKey().size());
     for (ListedFiles.Item item : items) {
-      at(item, () -> all.add(signable(item.rule().key(), located(item, of(item).prepare(time)))));
+      at(
+          item,
+          () ->
+              all.add(
+                  budget.keep(signable(item.rule().key(), located(item, of(item).prepare(time))))));
     }
     return all;
   }

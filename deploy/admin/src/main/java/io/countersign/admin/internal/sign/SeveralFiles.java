@@ -9,8 +9,8 @@ import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
 import io.countersign.client.Outcome;
 import io.countersign.client.SigningOptions;
-import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.BatchItems;
 import io.countersign.client.internal.Batches;
 import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.PendingFile;
@@ -165,7 +165,8 @@ public final class SeveralFiles {
 
   private Result asBatch(OutputFile first) throws IOException, InterruptedException {
     PreparedRequest pending = open(first);
-    List<ToBeSigned> entries = pending.items().stream().map(Prepared::toBeSigned).toList();
+    BatchItems entries =
+        new BatchItems(pending.items(), (slot, item) -> jobs.get(slot).content(item));
     List<Entry> results = new ArrayList<>();
     // Each result is written while later entries are being signed.
     SigningOperation.Submission submission =
@@ -177,9 +178,11 @@ public final class SeveralFiles {
                   entries,
                   limit,
                   seen,
-                  (slot, use) -> results.add(deliver(pending, slot, use)));
+                  (slot, use) -> results.add(deliver(entries.whole(slot), slot, use)));
           for (int slot = results.size(); slot < jobs.size(); slot++) {
-            results.add(deliver(pending, slot, batch.parent())); // The batch is not approved.
+            results.add(
+                deliver(
+                    entries.kept().get(slot), slot, batch.parent())); // The batch is not approved.
           }
           boolean ended = results.stream().allMatch(Entry::hasEnded);
           return new Reply(ended ? Outcome.DONE : Outcome.PENDING, batch.parent());
@@ -192,10 +195,8 @@ public final class SeveralFiles {
   }
 
   /** Writes the result for one file of a batch, if the answer is its signature. */
-  private Entry deliver(PreparedRequest pending, int slot, Answer answer)
-      throws InterruptedException {
+  private Entry deliver(Prepared prepared, int slot, Answer answer) throws InterruptedException {
     FileJob job = jobs.get(slot);
-    Prepared prepared = pending.items().get(slot);
     Reply outcome =
         Reply.verified(answer, session.key(key).verificationKey(), prepared.toBeSigned());
     return result(
@@ -223,7 +224,7 @@ public final class SeveralFiles {
               JobSigning.pendingFile(first),
               this::subject,
               this::prepare,
-              entries -> Batches.request(session.access(), key, entries, options));
+              entries -> Batches.uncheckedRequest(session.access(), key, entries, options));
     } catch (FormatException e) {
       throw withName(e);
     }
@@ -261,9 +262,12 @@ public final class SeveralFiles {
 
   private List<Prepared> prepare(Instant time) throws IOException, InterruptedException {
     List<Prepared> all = new ArrayList<>();
+    BatchItems.Budget budget = new BatchItems.Budget(1);
     for (FileJob job : jobs) {
       try {
-        all.add(job.prepare(time));
+        Prepared item = job.prepare(time);
+        Batches.requireSignable(session.access(), key, item.toBeSigned(), options);
+        all.add(budget.keep(item));
       } catch (FormatException e) {
         throw Causes.of(e).startsWith(job.name() + " ")
             ? e

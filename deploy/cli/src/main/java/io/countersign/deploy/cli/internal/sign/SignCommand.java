@@ -342,7 +342,7 @@ public final class SignCommand implements PlainCommand {
             : source.read(RawSubject.hashes(algorithm));
     ToBeSigned document =
         RawJob.toBeSigned(keySet, name(source), read, algorithm, files.size() < 2);
-    return new RawJob(session, key, source.argument(), document, target);
+    return new RawJob(session, key, source.argument(), document, target).rereading(source);
   }
 
   private String name(DocumentSource source) throws IOException {
