@@ -2,6 +2,7 @@ package io.countersign.coordinator.http;
 
 import akka.http.javadsl.model.ContentTypes;
 import akka.http.javadsl.model.HttpEntities;
+import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.ReleasedSignature;
@@ -9,6 +10,7 @@ import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.wire.RecordTaker;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -27,15 +29,25 @@ final class EvidenceRoutes {
     this.disk = disk;
   }
 
-  CompletionStage<HttpResponse> show(CoordinatorCommand.Found found, MandateCalls mandates) {
+  /**
+   * A caller that states with {@code known} the number of records that the evidence needs gets it
+   * without these, and without the list of a long batch.
+   */
+  CompletionStage<HttpResponse> show(
+      HttpRequest request, CoordinatorCommand.Found found, MandateCalls mandates) {
     ReleasedSignature signature = RequestLookup.signed(found);
+    String needed = String.valueOf(signature.evidence().ringRecord() + 1);
+    if (request.getUri().query().get("known").equals(Optional.of(needed))) {
+      return CompletableFuture.completedFuture(response(signature.evidence().file()));
+    }
     return CompletableFuture.supplyAsync(() -> withRecords(signature), disk)
         .thenCompose(mandates::withList)
-        .thenApplyAsync(
-            file ->
-                HttpResponse.create()
-                    .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, file.octets())),
-            disk);
+        .thenApplyAsync(EvidenceRoutes::response, disk);
+  }
+
+  private static HttpResponse response(EvidenceFile file) {
+    return HttpResponse.create()
+        .withEntity(HttpEntities.create(ContentTypes.APPLICATION_JSON, file.octets()));
   }
 
   private EvidenceFile withRecords(ReleasedSignature signature) {

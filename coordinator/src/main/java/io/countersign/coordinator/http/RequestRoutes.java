@@ -101,7 +101,9 @@ final class RequestRoutes {
         path("signature", () -> onGet(() -> now.get().thenApply(RequestRoutes::signature))),
         path(
             "evidence",
-            () -> onGet(() -> now.get().thenCompose(found -> evidence.show(found, mandates)))),
+            () ->
+                onGet(
+                    () -> now.get().thenCompose(found -> evidence.show(request, found, mandates)))),
         path(
             "events",
             () ->

@@ -34,6 +34,7 @@ public final class Entries {
     single("documents", Documents::new);
     single("envelopes", Envelopes::new);
     single("evidence", EvidenceBundles::new);
+    single("release-evidence", ReleaseEvidenceFiles::new);
     single("http-framing", FramingParts::requests);
     single("keybox", KeyboxParts::records);
     single("keys", KeyFiles::new);

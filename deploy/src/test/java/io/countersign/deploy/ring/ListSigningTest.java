@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.audit.ArchivedEvidence;
+import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.file.VerificationException;
 import io.countersign.admin.internal.file.VerificationException.Kind;
 import io.countersign.admin.internal.session.OidcSession;
@@ -49,7 +51,11 @@ class ListSigningTest {
       { files = a.txt, key = main, as = openpgp }
       """;
 
+  private static final AtomicInteger WHOLE_FILES = new AtomicInteger();
+  private static final AtomicInteger EVIDENCE_LEFT = new AtomicInteger();
+
   private static ServedRing ring;
+  private static volatile boolean ignoresKnown;
   private static volatile boolean hidesEvidence;
 
   @TempDir Path folder;
@@ -62,8 +68,15 @@ class ListSigningTest {
             api ->
                 request -> {
                   POSTS.addAndGet(request.method().value().equals("POST") ? 1 : 0);
-                  boolean hidden = hidesEvidence && request.getUri().path().endsWith("/evidence");
-                  return api.to(hidden ? request.withUri("/v1/nothing") : request);
+                  String path = request.getUri().path();
+                  if (!path.endsWith("/evidence")) {
+                    return api.to(request);
+                  }
+                  if (hidesEvidence || EVIDENCE_LEFT.getAndDecrement() <= 0) {
+                    return api.to(request.withUri("/v1/nothing"));
+                  }
+                  WHOLE_FILES.addAndGet(request.getUri().query().get("known").isEmpty() ? 1 : 0);
+                  return api.to(ignoresKnown ? request.withUri(path) : request);
                 });
   }
 
@@ -74,6 +87,9 @@ class ListSigningTest {
 
   @BeforeEach
   void build() throws IOException {
+    ignoresKnown = false;
+    WHOLE_FILES.set(0);
+    EVIDENCE_LEFT.set(Integer.MAX_VALUE);
     hidesEvidence = false;
     Files.createDirectories(folder.resolve("dist/x"));
     write("dist/a.txt", "one");
@@ -166,6 +182,64 @@ class ListSigningTest {
     write("dist/a.txt", "one");
     assertThat(sign(list(one)).batches()).isEqualTo(first.batches());
     assertThat(verify(list(one)).failure()).isEmpty();
+  }
+
+  private ListedFiles inOneFile() throws IOException {
+    return list("signing.conf", "from = \"DIR/dist\", one-evidence-file = true", RULES);
+  }
+
+  private Path oneFile() {
+    return folder.resolve("evidence/signing.conf.evidence");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void bothFormsHoldExactlyWhatTheCoordinatorReleases(boolean older) throws Exception {
+    ignoresKnown = older;
+    sign(inOneFile());
+    assertThat(WHOLE_FILES).hasValue(1);
+    assertThat(folder.resolve("evidence").toFile().list())
+        .containsOnly("signing.conf.evidence", "signing.conf.release");
+    assertThat(verify(inOneFile()).failure()).isEmpty();
+    assertThat(verify(list(RULES)).failure()).isEmpty();
+
+    assertThat(sign(list(RULES)).files()).isEmpty();
+    for (ListedFiles.Item item : list(RULES).all()) {
+      ArchivedEvidence entry = ArchivedEvidence.ofRelease(oneFile(), item.result());
+      byte[] released = new OidcSession(ring.access, Listener.SILENT).evidence(entry.id());
+      assertThat(entry.evidence().octets()).isEqualTo(released);
+      assertThat(item.evidence()).hasBinaryContent(released);
+    }
+    Files.delete(oneFile());
+    assertThat(verify(inOneFile()).failure()).isEmpty();
+  }
+
+  @Test
+  void everyLineOfTheOneFileIsChecked() throws Exception {
+    sign(inOneFile());
+    String good = Files.readString(oneFile());
+    for (String line : good.lines().filter(one -> one.length() > 20).toList()) {
+      int at = line.length() - 12;
+      String changed =
+          line.substring(0, at) + (line.charAt(at) == 'A' ? 'B' : 'A') + line.substring(at + 1);
+      Files.writeString(oneFile(), good.replace(line, changed));
+      assertThat(verify(inOneFile()).failure()).as(line).isPresent();
+    }
+  }
+
+  @Test
+  void aPartlyCollectedFileLosesNothingAndIsCompleted() throws Exception {
+    EVIDENCE_LEFT.set(2);
+    String release = sign(inOneFile()).release();
+    List<String> collected = EvidenceFiles.readRelease(oneFile()).paths();
+    assertThat(collected).hasSize(2);
+    assertFails(verify(inOneFile()), Kind.INCOMPLETE, "lacks");
+    EVIDENCE_LEFT.set(1);
+    sign(inOneFile());
+    assertThat(EvidenceFiles.readRelease(oneFile()).paths()).containsAll(collected);
+    EVIDENCE_LEFT.set(3);
+    sign(inOneFile());
+    assertThat(verify(inOneFile()).release()).isEqualTo(release);
   }
 
   @Test

@@ -50,6 +50,9 @@ public final class EvidenceCheck {
   private final SignedRequest request;
   private final Ring.KeySet key;
 
+  /** The content of the batch or grant, if it is given apart from the file. */
+  private Optional<Octets> list = Optional.empty();
+
   private EvidenceCheck(EvidenceFile file, Ring ring) {
     this.file = file;
     this.ring = ring;
@@ -99,6 +102,19 @@ public final class EvidenceCheck {
   }
 
   /**
+   * Like {@link #reportUnder(EvidenceFile, Ring, Subject, Optional)}, with the content of the batch
+   * or grant given apart, so that many entries can share one copy.
+   *
+   * @param list replaces the content in the file, and is checked in the same way
+   */
+  public static EvidenceReport reportUnder(
+      EvidenceFile file, Octets list, Ring ring, Subject document, Optional<Octets> signature) {
+    EvidenceCheck check = ofSignature(file, ring);
+    check.list = Optional.of(list);
+    return check.run(document, signature);
+  }
+
+  /**
    * Checks an evidence file by itself. The result holds for the digest in its request, and says
    * nothing about any particular file. This alone also takes the evidence of an unwrap request,
    * whose values are sealed: it shows who gave them, and not that they are right.
@@ -145,7 +161,8 @@ public final class EvidenceCheck {
     Instant then = release.judged(asked);
     request.requireValidAt(then);
     request.requireRequesterIn(ring);
-    Optional<Use> use = file.use();
+    Optional<Use> use =
+        file.use().map(one -> new Use(one.parent(), list.orElse(one.content()), one.slot()));
     Optional<Mandate> mandate = use.map(one -> one.check(request, ring, then));
     OptionalInt grantSlot =
         mandate

@@ -10,6 +10,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.io.IOException;
 import java.lang.reflect.RecordComponent;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
@@ -44,6 +45,9 @@ public record EvidenceFile(
     String log) {
   public static final String TYPE = "countersign-evidence";
   public static final int VERSION = 1;
+
+  /** The type of the file that holds the evidence of a whole release. */
+  public static final String RELEASE_TYPE = "countersign-release-evidence";
 
   static final int WITH_MANDATE = 2;
 
@@ -101,6 +105,11 @@ public record EvidenceFile(
    *     lacks a field, {@code evidence:spelling} if it is not canonically encoded
    */
   public static EvidenceFile parse(byte[] octets) {
+    if (isOfRelease(octets)) {
+      throw new EvidenceException(
+          FORM,
+          "this is the evidence of a whole release: check it with 'countersign verify --list LIST', or extract one signature's with 'countersign audit evidence SIGNATURE EVIDENCE'");
+    }
     Json.version(
         FORM, octets, WITH_MANDATE); // First, or a later version is reported as missing fields.
     EvidenceFile file;
@@ -116,6 +125,12 @@ public record EvidenceFile(
           "the file was edited or reformatted: use it exactly as you received it");
     }
     return file;
+  }
+
+  /** Returns true if the bytes start as the evidence of a whole release does. */
+  public static boolean isOfRelease(byte[] octets) {
+    return new String(octets, 0, Math.min(octets.length, 64), StandardCharsets.US_ASCII)
+        .contains('"' + RELEASE_TYPE + '"');
   }
 
   /** Returns the file's content. */

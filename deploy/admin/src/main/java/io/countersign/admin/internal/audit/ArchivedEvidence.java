@@ -9,6 +9,7 @@ import io.countersign.coordinator.ArchivedRequest;
 import io.countersign.coordinator.internal.retention.ArchiveBatch;
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
@@ -21,7 +22,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The evidence of an old signature, from an archive of a coordinator's journal. */
+/**
+ * The evidence of an old signature, from an archive of a coordinator's journal or from a release's
+ * file.
+ */
 public record ArchivedEvidence(String id, EvidenceFile evidence) {
   /**
    * Finds the request whose id starts with a prefix, in an archive or a directory of archives,
@@ -46,11 +50,17 @@ public record ArchivedEvidence(String id, EvidenceFile evidence) {
     return new ArchivedEvidence(id, evidence);
   }
 
+  /** Takes one signature's evidence out of that of its release. */
+  public static ArchivedEvidence ofRelease(Path release, Path signature) throws IOException {
+    EvidenceFile file = EvidenceFiles.readFor(release, signature).whole();
+    return new ArchivedEvidence(
+        EvidenceFiles.checked(() -> JobFacts.unverified(file.signedRequest())).id().hex(), file);
+  }
+
   /** Checks the evidence. A failure is only a warning, because an auditor needs that file too. */
-  public Optional<EvidenceReport> check(Ring ring, Listener listener) {
+  public Optional<EvidenceReport> check(Octets pin, Listener listener) {
     try {
-      return Optional.of(
-          EvidenceFiles.checked(() -> EvidenceCheck.report(evidence, ring.genesis())));
+      return Optional.of(EvidenceFiles.checked(() -> EvidenceCheck.report(evidence, pin)));
     } catch (AdminException failed) {
       listener.progress(
           "the evidence was written, but does not verify: "

@@ -1,18 +1,23 @@
 package io.countersign.admin.internal.file;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.VerificationException.Kind;
 import io.countersign.deploy.client.Document;
 import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The reader and checker of evidence files and bundles. */
@@ -25,8 +30,59 @@ public final class EvidenceFiles {
    * @throws AdminException if it is malformed
    */
   public static EvidenceFile read(Path file) throws IOException {
-    byte[] bytes = endedByLineFeed(TextFile.bytes(file, EvidenceFile.MAX_OCTETS));
+    byte[] bytes = bytes(file);
     return checked(() -> EvidenceFile.parse(bytes));
+  }
+
+  /** Reads the evidence of a signature, from a file of its own or from that of its release. */
+  public static SplitEvidence readFor(Path file, Path signature) throws IOException {
+    byte[] bytes = bytes(file);
+    return checked(
+        () ->
+            EvidenceFile.isOfRelease(bytes)
+                ? entry(ReleaseEvidence.parse(bytes), signature)
+                : SplitEvidence.of(EvidenceFile.parse(bytes)));
+  }
+
+  /** Returns true if the file starts as the evidence of a whole release does. */
+  public static boolean isOfRelease(Path file) throws IOException {
+    return Files.isRegularFile(file) && EvidenceFile.isOfRelease(TextFile.bytes(file, 256));
+  }
+
+  public static ReleaseEvidence readRelease(Path file) throws IOException {
+    byte[] bytes = bytes(file);
+    return checked(() -> ReleaseEvidence.parse(bytes));
+  }
+
+  /**
+   * Finds the entry by its path, by the longest that ends the signature's, or by a unique file
+   * name.
+   */
+  private static SplitEvidence entry(ReleaseEvidence release, Path signature) {
+    String separator = signature.getFileSystem().getSeparator();
+    String typed = signature.toString().replace(separator, "/");
+    String whole = signature.toAbsolutePath().normalize().toString().replace(separator, "/");
+    List<String> named =
+        release.paths().stream()
+            .filter(path -> ("/" + path).endsWith("/" + signature.getFileName()))
+            .toList();
+    Optional<String> found =
+        named.stream()
+            .filter(path -> named.size() == 1 || whole.endsWith("/" + path))
+            .max(Comparator.comparingInt(String::length));
+    if (found.isEmpty()) {
+      String example = (named.isEmpty() ? release.paths() : named).stream().findFirst().orElse("");
+      throw new AdminException(
+          Reason.LOCAL,
+          SafeText.line(
+              "the release's evidence has %s signatures named like %s: give the signature the path that it has in the release, such as %s"
+                  .formatted(named.size(), typed, example)));
+    }
+    return release.get(found.get());
+  }
+
+  private static byte[] bytes(Path file) throws IOException {
+    return endedByLineFeed(TextFile.bytes(file, EvidenceFile.MAX_OCTETS));
   }
 
   /**

@@ -39,7 +39,12 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The session of a CI job, which has only a connection file and an OIDC token. */
-public record OidcSession(RingAccess access, Listener listener) implements SigningSession {
+public record OidcSession(RingAccess access, Listener listener, EvidenceFetcher evidenceFetcher)
+    implements SigningSession {
+  public OidcSession(RingAccess access, Listener listener) {
+    this(access, listener, new EvidenceFetcher());
+  }
+
   private static final int NOT_FOUND = 404;
   private static final int ID_BYTES = 32;
 

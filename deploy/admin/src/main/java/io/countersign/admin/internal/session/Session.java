@@ -30,6 +30,7 @@ public final class Session implements SigningSession {
   private final Config config;
   private final Credentials keys;
   private final ApiClient api;
+  private final EvidenceFetcher evidenceFetcher = new EvidenceFetcher();
   private final Clock clock;
   private final Listener listener;
   private @Nullable RingAccess access;
@@ -178,6 +179,11 @@ public final class Session implements SigningSession {
   @Override
   public Path folder() {
     return config.folder();
+  }
+
+  @Override
+  public EvidenceFetcher evidenceFetcher() {
+    return evidenceFetcher;
   }
 
   @Override

@@ -26,6 +26,8 @@ public interface SigningSession extends AutoCloseable {
   /** Fetches the evidence of a signed request, unverified. */
   byte[] evidence(String id) throws InterruptedException;
 
+  EvidenceFetcher evidenceFetcher();
+
   /** Returns the whole id of one of this requester's requests. */
   String requestId(String typed) throws InterruptedException;
 

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.sign;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.SplitEvidence;
 import io.countersign.admin.internal.file.VerificationException;
 import io.countersign.admin.internal.file.VerificationException.Kind;
 import io.countersign.client.ToBeSigned;
@@ -17,9 +18,6 @@ import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.internal.record.TrustAnchor;
-import io.countersign.protocol.offline.EvidenceCheck;
-import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -43,17 +41,17 @@ record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCh
   /**
    * Checks the evidence for the signature inside the file, and then the file under that key.
    *
-   * @param pin the trusted ring
+   * @param ring the verified configuration at the time of signing
    * @param parameters the format's own options
    */
   static FormatEvidence check(
       FormatVerifier verifier,
       Optional<Path> document,
-      EvidenceFile evidence,
-      TrustAnchor pin,
+      SplitEvidence evidence,
+      Ring ring,
       Map<String, String> parameters)
       throws IOException {
-    Ring ring = EvidenceFiles.checked(() -> pin.verify(evidence.records()));
+
     if (verifier.format() instanceof WithEvidence format
         && !(format instanceof RebuiltInput both
             && !both.signed(document, verifier.signature()).isEmpty())) {
@@ -64,7 +62,7 @@ record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCh
           Reason.LOCAL, "a time stamp has no evidence: verify it with --public-key");
     }
     String key =
-        EvidenceFiles.checked(() -> SignedRequest.verified(evidence.signedRequest(), ring))
+        EvidenceFiles.checked(() -> SignedRequest.verified(evidence.file().signedRequest(), ring))
             .request()
             .key();
     String sentence =
@@ -124,16 +122,15 @@ record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCh
 
   /** Finds the signature that the evidence is for, among those of a file. */
   private static EvidenceReport report(
-      EvidenceFile evidence, Ring ring, List<RebuiltInput.Signed> candidates) {
-    SigningRequest request = SignedRequest.again(evidence.signedRequest());
+      SplitEvidence evidence, Ring ring, List<RebuiltInput.Signed> candidates) {
+    SigningRequest request = SignedRequest.again(evidence.file().signedRequest());
     for (RebuiltInput.Signed one : candidates) {
       ToBeSigned input = one.input();
       if (request.algorithm() == input.algorithm()
           && request.matches(input.size(), input.digest())) {
         Subject subject = new Subject(input.size(), algorithm -> input.digest(), input::content);
         EvidenceReport report =
-            EvidenceFiles.checked(
-                () -> EvidenceCheck.reportUnder(evidence, ring, subject, Optional.empty()));
+            EvidenceFiles.checked(() -> evidence.report(ring, subject, Optional.empty()));
         if (number(report.findings().signature().octets()).equals(number(one.value()))) {
           return report;
         }
@@ -152,7 +149,7 @@ record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCh
       WithEvidence format,
       FormatVerifier verifier,
       Optional<Path> document,
-      EvidenceFile evidence,
+      SplitEvidence evidence,
       Ring ring)
       throws IOException {
     VerificationException failure =
@@ -177,7 +174,7 @@ record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCh
   }
 
   private static EvidenceReport report(
-      EvidenceFile evidence, Ring ring, WithEvidence.SignedBytes one) throws IOException {
+      SplitEvidence evidence, Ring ring, WithEvidence.SignedBytes one) throws IOException {
     Document input =
         Document.read(
             new ByteArrayInputStream(one.input().toByteArray()),
@@ -186,8 +183,7 @@ record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCh
         () ->
             EvidenceLimits.require(
                 ring,
-                EvidenceCheck.reportUnder(
-                    evidence, ring, EvidenceFiles.subject(input), Optional.of(one.signature())),
+                evidence.report(ring, EvidenceFiles.subject(input), Optional.of(one.signature())),
                 input.content()));
   }
 

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.sign;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.file.SplitEvidence;
 import io.countersign.admin.internal.session.RequestOutcomes;
 import io.countersign.admin.internal.session.RequestProgress;
 import io.countersign.admin.internal.session.SigningSession;
@@ -33,13 +34,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Future;
 
 /**
  * Signs all files of a {@link SigningList} as one release. The first call asks for approval; the
@@ -47,6 +51,7 @@ import java.util.Optional;
  */
 public final class ListSigning {
   private static final int RECEIPT_BYTES = 256;
+  private static final int MOST_FETCHES = 16;
 
   private final SigningSession session;
   private final ListedFiles files;
@@ -58,7 +63,14 @@ public final class ListSigning {
   /** The first signatures of a format that signs each again, with a comment. */
   private final Map<ListedFiles.Item, FirstHalf> halves = new HashMap<>();
 
+  /** The files whose evidence is being fetched, oldest first. */
+  private final Deque<Fetch> fetches = new ArrayDeque<>();
+
+  private final Workers workers = new Workers();
+  private final ListEvidenceWriter evidence;
   private int written;
+
+  private record Fetch(ListedFiles.Item item, Future<Reply> result) {}
 
   private record FirstHalf(Prepared prepared, Reply signed) {}
 
@@ -91,13 +103,21 @@ public final class ListSigning {
     this.options = options;
     this.force = force;
     this.jobs = new ListedJobs(session, files, force, inputs);
+    this.evidence = new ListEvidenceWriter(files, inputs);
   }
 
   /** Asks or resumes, waits, and writes each result with its evidence. Call it once. */
   public Result run(Duration wait) throws IOException, InterruptedException {
+    try (workers) {
+      return sign(wait);
+    }
+  }
+
+  private Result sign(Duration wait) throws IOException, InterruptedException {
     String after = previousRound();
     Optional<Result> finished = finished(after);
     if (finished.isPresent()) {
+      evidence.convert();
       return finished.get();
     }
     OutputFile receipt = ListedJobs.output(files.list().receipt(), /* force= */ true, List.of());
@@ -112,9 +132,14 @@ public final class ListSigning {
     ReleaseRequests release = open(parts, after, options, "batch");
     jobs.requireWritable(release.isResumed());
     Deadline end = Deadline.after(wait);
-    List<BatchState> batches = round(release, List.copyOf(files.byKey().values()), end);
-    if (!halves.isEmpty()) {
-      batches = comments(release, end).orElse(batches);
+    List<BatchState> batches;
+    try {
+      batches = round(release, List.copyOf(files.byKey().values()), end);
+      if (!halves.isEmpty()) {
+        batches = comments(release, end).orElse(batches);
+      }
+    } finally {
+      evidence.finish();
     }
     if (written == files.all().size()) {
       String line = receipt(release.id(), after) + "\n";
@@ -217,6 +242,7 @@ public final class ListSigning {
       }
       states.add(new BatchState(batch.key(), status.id(), state));
     }
+    settle(0);
     return states;
   }
 
@@ -271,17 +297,47 @@ public final class ListSigning {
     try {
       boolean kept = !force && Files.exists(item.result());
       job.attach(prepared, signed);
-      // A job keeps any good signature of its input, which may be that of another release.
-      if (kept && verification().check(item).failure().isPresent()) {
-        throw new AdminException(
-            Reason.LOCAL, item.result() + " is from another request: replace it with --force");
-      }
-      note(item, signed);
-      written++;
-      String name = SafeText.line(item.result().toString());
-      say("signed " + written + " of " + files.all().size() + ": " + name);
+      fetches.add(new Fetch(item, workers.start(() -> prove(item, prepared, signed, kept))));
     } catch (IOException | AdminException | FormatException | ClientException | ApiException e) {
       results.put(item, new SeveralFiles.Failed(job, e));
+    }
+    settle(MOST_FETCHES);
+  }
+
+  /** Fetches, checks and stores a result's evidence, on a worker's thread. */
+  private Reply prove(ListedFiles.Item item, Prepared prepared, Reply signed, boolean kept)
+      throws IOException, InterruptedException {
+    SplitEvidence found = VerifiedEvidence.fetch(session, prepared.toBeSigned(), signed).split();
+    // A job keeps any good signature of its input, which may be that of another release.
+    if (kept && !fits(item, found)) {
+      throw new AdminException(
+          Reason.LOCAL, item.result() + " is from another request: replace it with --force");
+    }
+    evidence.add(item, found);
+    return signed;
+  }
+
+  /** Verifies one result at a time, since a large one may take much of the heap. */
+  private synchronized boolean fits(ListedFiles.Item item, SplitEvidence found) throws IOException {
+    return verification()
+        .check(item, found, session.evidenceFetcher().records(session))
+        .failure()
+        .isEmpty();
+  }
+
+  /** Reports the files whose evidence has come, and waits until at most so many are left. */
+  private void settle(int most) throws InterruptedException {
+    while (fetches.size() > most || (!fetches.isEmpty() && fetches.element().result().isDone())) {
+      Fetch fetch = fetches.remove();
+      ListedFiles.Item item = fetch.item();
+      try {
+        note(item, Workers.await(fetch.result()));
+        written++;
+        String name = SafeText.line(item.result().toString());
+        say("signed " + written + " of " + files.all().size() + ": " + name);
+      } catch (IOException | AdminException | FormatException | ClientException | ApiException e) {
+        results.put(item, new SeveralFiles.Failed(jobs.of(item), e));
+      }
     }
   }
 

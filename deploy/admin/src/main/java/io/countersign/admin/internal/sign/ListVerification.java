@@ -2,7 +2,8 @@ package io.countersign.admin.internal.sign;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
-import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.EvidenceRecords;
+import io.countersign.admin.internal.file.SplitEvidence;
 import io.countersign.admin.internal.file.VerificationException;
 import io.countersign.admin.internal.file.VerificationException.Kind;
 import io.countersign.client.FormatException;
@@ -20,18 +21,24 @@ import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.offline.EvidenceReport;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 /**
  * Verifies offline the signatures made for a {@link SigningList}, and that they form exactly one
  * whole release.
  */
 public record ListVerification(ListedFiles files, TrustAnchor ring, Demands demands) {
+  /** Larger files are checked one at a time, to bound the memory. */
+  private static final int SMALL_BYTES = 4 * 1024 * 1024;
+
   /** The verdict on one signature. */
   public record Checked(ListedFiles.Item item, Verification.Result verdict) {}
 
@@ -53,27 +60,67 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
 
   /** Checks every file, also after one has failed. */
   public Result run() throws IOException {
-    List<Checked> all = new ArrayList<>();
-    for (ListedFiles.Item item : files.all()) {
-      all.add(new Checked(item, check(item)));
+    ListEvidence stored;
+    try {
+      stored = ListEvidence.open(files);
+    } catch (VerificationException e) {
+      String cause =
+          "NOT ACCEPTED: " + ListEvidence.releaseFile(files.list()) + ": " + e.getMessage();
+      return new Result(
+          List.of(), List.of(), Optional.of(new VerificationException(e.kind(), cause)));
     }
+    List<Checked> all = checkAll(stored);
     Optional<AdminException> failure =
         all.stream().flatMap(one -> one.verdict().failure().stream()).findFirst();
     try {
-      return new Result(all, failure.isEmpty() ? release(all) : List.of(), failure);
+      return new Result(all, failure.isEmpty() ? release(all, stored) : List.of(), failure);
     } catch (AdminException e) {
       return new Result(all, List.of(), Optional.of(e));
     }
   }
 
-  Verification.Result check(ListedFiles.Item item) throws IOException {
+  private List<Checked> checkAll(ListEvidence stored) throws IOException {
+    EvidenceRecords records = new EvidenceRecords(ring);
+    try (Workers workers = new Workers()) {
+      List<Future<Checked>> started = new ArrayList<>();
+      for (ListedFiles.Item item : files.all()) {
+        Future<Checked> one =
+            workers.start(() -> new Checked(item, checkStored(item, stored, records)));
+        started.add(one);
+        if (Stream.of(item.input(), item.result(), item.evidence())
+            .anyMatch(file -> file.toFile().length() > SMALL_BYTES)) {
+          Workers.await(one);
+        }
+      }
+      List<Checked> all = new ArrayList<>();
+      for (Future<Checked> one : started) {
+        all.add(Workers.await(one));
+      }
+      return all;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("the verification was interrupted");
+    }
+  }
+
+  private Verification.Result checkStored(
+      ListedFiles.Item item, ListEvidence stored, EvidenceRecords records) throws IOException {
     try {
-      for (Path needed : List.of(item.result(), item.evidence())) {
+      for (Path needed : List.of(item.result(), stored.file(item))) {
         require(
             Files.isRegularFile(needed),
             Kind.INCOMPLETE,
             needed + " is missing: collect it with 'sign --list'");
       }
+      return check(item, stored.of(item), records);
+    } catch (AdminException e) {
+      return failed(e);
+    }
+  }
+
+  Verification.Result check(ListedFiles.Item item, SplitEvidence evidence, EvidenceRecords records)
+      throws IOException {
+    try {
       Verification.Result verdict =
           new Verification(
                   item.input().toAbsolutePath().toString(),
@@ -83,7 +130,7 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
                   item.evidence(),
                   () -> ring,
                   demands)
-              .run();
+              .run(evidence, records);
       if (verdict.failure().isEmpty()) {
         requireAsListed(item, verdict.evidence().orElseThrow().findings().request());
       }
@@ -129,14 +176,15 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
   }
 
   /** Returns the batches of good signatures, each of whose entries must be there, in its place. */
-  private List<SignedRequest> release(List<Checked> all) throws IOException {
+  private List<SignedRequest> release(List<Checked> all, ListEvidence stored) throws IOException {
     List<SignedRequest> batches = new ArrayList<>();
     Iterator<Checked> checked = all.iterator();
     for (List<ListedFiles.Item> items : files.byKey().values()) {
       Optional<SignedRequest> batch =
-          EvidenceFiles.read(items.get(0).evidence())
-              .use()
-              .map(use -> JobFacts.unverified(use.parent()))
+          stored
+              .of(items.get(0))
+              .parent()
+              .map(JobFacts::unverified)
               .filter(parent -> ReleasePart.of(parent.request()).isPresent());
       require(batch.isPresent(), Kind.ALTERED, items.get(0).result() + " is part of no release");
       for (int slot = 0; slot < items.size(); slot++) {

@@ -105,10 +105,7 @@ final class ListedJobs {
     List<Path> inputs = new ArrayList<>(others);
     inputs.addAll(List.of(item.input(), files.list().file()));
     item.rule().certificate().ifPresent(inputs::add);
-    // Evidence may be overwritten: it is written after the signature, whose file needs --force.
-    return new SignatureOutput(
-        output(item.result(), force, inputs),
-        Optional.of(output(item.evidence(), /* force= */ true, inputs)));
+    return new SignatureOutput(output(item.result(), force, inputs), Optional.empty());
   }
 
   static OutputFile output(Path file, boolean force, List<Path> inputs) throws IOException {

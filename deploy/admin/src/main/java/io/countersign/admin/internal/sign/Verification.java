@@ -4,10 +4,12 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.EvidenceRecords;
 import io.countersign.admin.internal.file.InputFile;
 import io.countersign.admin.internal.file.JoinedKeys;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.admin.internal.file.SignatureInput;
+import io.countersign.admin.internal.file.SplitEvidence;
 import io.countersign.admin.internal.file.VerificationException;
 import io.countersign.admin.internal.file.VerificationException.Kind;
 import io.countersign.client.FormatException;
@@ -31,8 +33,6 @@ import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.policy.LargeContent;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.internal.x509.MessageVerifier;
-import io.countersign.protocol.offline.EvidenceCheck;
-import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.EvidenceReport;
 import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -71,6 +71,8 @@ public final class Verification {
 
   private @Nullable PublicKey givenKey;
   private boolean usedKeyring;
+  private @Nullable SplitEvidence givenEvidence;
+  private @Nullable EvidenceRecords records;
 
   /** The source of the trust anchor. Only evidence needs it. */
   @FunctionalInterface
@@ -121,6 +123,13 @@ public final class Verification {
     this.evidence = evidence;
     this.ring = ring;
     this.demands = demands;
+  }
+
+  /** Runs the check with evidence that is already read, and with records that many checks share. */
+  Result run(SplitEvidence read, EvidenceRecords shared) throws IOException {
+    givenEvidence = read;
+    records = shared;
+    return run();
   }
 
   /**
@@ -250,6 +259,17 @@ public final class Verification {
         : Optional.empty();
   }
 
+  private EvidenceRecords records() throws IOException {
+    return records != null ? records : new EvidenceRecords(ring.pin());
+  }
+
+  private SplitEvidence givenEvidence() throws IOException {
+    return givenEvidence != null
+        ? givenEvidence
+        : EvidenceFiles.readFor(
+            evidence, signatureFile.toString().isEmpty() ? Path.of(file) : signatureFile);
+  }
+
   private byte[] keyFile() throws IOException {
     if (keyFile == null) {
       keyFile = TextFile.bytes(publicKey, MAX_KEYRING);
@@ -305,9 +325,10 @@ public final class Verification {
       Map<String, String> parameters =
           namespace.map(text -> Map.of(NAMESPACE, text)).orElse(Map.of());
       if (proven) {
-        TrustAnchor pin = ring.pin();
-        EvidenceFile given = EvidenceFiles.read(evidence);
-        FormatEvidence found = FormatEvidence.check(verifier, document, given, pin, parameters);
+        EvidenceRecords trusted = records();
+        SplitEvidence given = givenEvidence();
+        FormatEvidence found =
+            FormatEvidence.check(verifier, document, given, trusted.verify(given), parameters);
         Optional<String> doubt = found.requireInScope(verifier, document, demands);
         return doubted(
             judged(found.sentence(), given, found.report(), found.subject(), /* bare= */ false),
@@ -327,22 +348,20 @@ public final class Verification {
   }
 
   private Result withEvidence() throws IOException {
-    TrustAnchor pin = ring.pin();
+    EvidenceRecords trusted = records();
     Document read = EvidenceFiles.document(file);
     Subject document = EvidenceFiles.subject(read);
     try {
       Octets signature =
           SignatureInput.read(
               signatureFile, length -> length % 128 == 0 || length == Ed25519Keys.SIGNATURE_BYTES);
-      EvidenceFile given = EvidenceFiles.read(evidence);
-      Ring then = EvidenceFiles.checked(() -> pin.verify(given.records()));
+      SplitEvidence given = givenEvidence();
+      Ring then = trusted.verify(given);
       EvidenceReport found =
           EvidenceFiles.checked(
               () ->
                   EvidenceLimits.require(
-                      then,
-                      EvidenceCheck.reportUnder(given, then, document, Optional.of(signature)),
-                      read.content()));
+                      then, given.report(then, document, Optional.of(signature)), read.content()));
       SigningRequest request = found.findings().request();
       DocumentDigests digests = new DocumentDigests(read.size(), read.digests(), read.content());
       Optional<SubjectCheck> subject =
@@ -381,7 +400,7 @@ public final class Verification {
 
   private Result judged(
       String sentence,
-      EvidenceFile given,
+      SplitEvidence given,
       EvidenceReport report,
       Optional<SubjectCheck> subject,
       boolean bare) {
@@ -396,7 +415,7 @@ public final class Verification {
       return new Result(
           lie, Optional.of(report), Optional.of(new VerificationException(Kind.ALTERED, lie)));
     }
-    List<String> unmet = demands.unmet(report, given, bare);
+    List<String> unmet = demands.unmet(report, given.file(), bare);
     if (unmet.isEmpty()) {
       return new Result(
           sentence, Optional.of(report), Optional.empty(), claim == SubjectCheck.Verdict.CONFIRMED);

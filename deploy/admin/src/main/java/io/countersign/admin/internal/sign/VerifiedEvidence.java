@@ -4,25 +4,24 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.file.SignatureOutput;
+import io.countersign.admin.internal.file.SplitEvidence;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Reply;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.record.TrustAnchor;
-import io.countersign.protocol.offline.EvidenceCheck;
 import io.countersign.protocol.offline.EvidenceFile;
 import io.countersign.protocol.offline.Findings;
 import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The evidence of a signed request, fetched from the coordinator and checked against the pinned
  * ring. It is also the bundle of {@code sign --combine later}.
- *
- * @param file the bytes to store
  */
-record VerifiedEvidence(Octets file, Findings findings) {
+record VerifiedEvidence(SplitEvidence split, Findings findings) {
   /**
    * Fetches and checks it.
    *
@@ -33,22 +32,31 @@ record VerifiedEvidence(Octets file, Findings findings) {
   static VerifiedEvidence fetch(
       SigningSession session, String id, Subject document, Octets signature)
       throws InterruptedException {
-    byte[] bytes = session.evidence(id);
+    SplitEvidence split = session.evidenceFetcher().fetch(session, id);
+    Ring ring = session.evidenceFetcher().records(session).verify(split);
     Findings found =
-        EvidenceFiles.checked(
-            () ->
-                EvidenceCheck.combine(
-                    EvidenceFile.parse(bytes), session.ring().genesis(), document));
+        EvidenceFiles.checked(() -> split.report(ring, document, Optional.empty())).findings();
     if (!found.signature().octets().equals(signature) || !found.requestId().hex().equals(id)) {
       throw new AdminException(
           Reason.INTEGRITY, "the coordinator's evidence is for another signature or request");
     }
-    return new VerifiedEvidence(Octets.of(bytes), found);
+    return new VerifiedEvidence(split, found);
+  }
+
+  static VerifiedEvidence fetch(SigningSession session, ToBeSigned bytes, Reply signed)
+      throws InterruptedException {
+    Subject subject = new Subject(bytes.size(), algorithm -> bytes.digest(), bytes::content);
+    return fetch(session, signed.id(), subject, signed.signature());
+  }
+
+  /** Returns the bytes to store. */
+  Octets file() {
+    return Octets.of(split.whole().octets());
   }
 
   /** Returns the file without the records that a verifier's state replaces. */
   Octets from(Ring state) {
-    EvidenceFile whole = EvidenceFile.parse(file.toByteArray());
+    EvidenceFile whole = split.whole();
     List<String> later = EvidenceFiles.checked(() -> TrustAnchor.shorten(whole.records(), state));
     return Octets.of(whole.withRecords(later).octets());
   }
@@ -57,11 +65,7 @@ record VerifiedEvidence(Octets file, Findings findings) {
   static void save(SigningSession session, ToBeSigned bytes, Reply signed, SignatureOutput target)
       throws InterruptedException {
     if (target.evidence().isPresent()) {
-      Subject subject = new Subject(bytes.size(), algorithm -> bytes.digest(), bytes::content);
-      target
-          .evidence()
-          .get()
-          .writePrivately(fetch(session, signed.id(), subject, signed.signature()).file());
+      target.evidence().get().writePrivately(fetch(session, bytes, signed).file());
     }
   }
 }

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.sign;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.SplitEvidence;
 import io.countersign.admin.internal.inbox.DishonestRequester;
 import io.countersign.admin.internal.inbox.DishonestRequester.Attempt;
 import io.countersign.admin.internal.inbox.DishonestRequester.Truth;
@@ -188,8 +189,9 @@ class VerificationScopeTest {
     return FormatEvidence.check(
             verifier,
             Optional.of(file),
-            EvidenceFiles.read(folder.resolve("evidence")),
-            TrustAnchor.of(MADE.pin()),
+            SplitEvidence.of(EvidenceFiles.read(folder.resolve("evidence"))),
+            TrustAnchor.of(MADE.pin())
+                .verify(EvidenceFiles.read(folder.resolve("evidence")).records()),
             Map.of())
         .requireInScope(verifier, Optional.of(file), new Demands(List.of(demand)));
   }

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.audit;
 
 import io.countersign.admin.internal.audit.ArchivedEvidence;
+import io.countersign.admin.internal.file.EvidenceFiles;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.session.RequestIds;
 import io.countersign.deploy.cli.ExitCode;
@@ -8,6 +9,7 @@ import io.countersign.deploy.cli.internal.file.CommandInputs;
 import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RecordOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.RingPin;
 import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.review.internal.EvidenceText;
@@ -48,13 +50,15 @@ final class AuditEvidenceCommand implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "REQUEST",
-      description = "The request's id, or a unique prefix; the coordinator's log has it.")
+      description =
+          "The request's id, or a unique prefix; the coordinator's log has it. For a release's evidence file, the path of the signature.")
   private String request = "";
 
   @Parameters(
       index = "1",
       paramLabel = "ARCHIVE",
-      description = "The archive, a directory of archives, or a copy of the journal itself.")
+      description =
+          "The archive, a directory of archives, a copy of the journal itself, or a release's evidence file.")
   private Path archive = Path.of("");
 
   @Option(
@@ -68,16 +72,30 @@ final class AuditEvidenceCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if (EvidenceFiles.isOfRelease(archive)) {
+      ArchivedEvidence entry = ArchivedEvidence.ofRelease(archive, Path.of(request));
+      return write(
+          entry, record.isGiven() ? record.ring(options).genesis() : RingPin.of(options).genesis());
+    }
     String prefix = RequestIds.digits(request);
     Ring ring = record.ring(options);
-    ArchivedEvidence extracted = ArchivedEvidence.find(archive, prefix, ring, record.file(options));
+    return write(
+        ArchivedEvidence.find(archive, prefix, ring, record.file(options)), ring.genesis());
+  }
+
+  private int write(ArchivedEvidence extracted, Octets pin)
+      throws IOException, InterruptedException {
     OutputFile target =
         OutputFile.of(
             output.isEmpty() ? OutputFile.derived(extracted.id() + ".evidence") : output,
             OutputFile.Existing.forced(force),
-            CommandInputs.of(options, archive, record.file(options)));
+            CommandInputs.of(
+                options,
+                archive,
+                record.isGiven() ? record.file(options) : archive,
+                Path.of(request)));
     target.writePrivately(Octets.of(extracted.evidence().octets()));
-    Optional<EvidenceReport> report = extracted.check(ring, Console::say);
+    Optional<EvidenceReport> report = extracted.check(pin, Console::say);
     report.map(EvidenceText::lines).orElse(List.of()).forEach(Console::say);
     if (target.isStandardOutput()) {
       return ExitCode.DONE.code();

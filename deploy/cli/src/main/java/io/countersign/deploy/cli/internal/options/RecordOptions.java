@@ -58,6 +58,11 @@ public final class RecordOptions {
     return read(record, Octets.ofHex(digits));
   }
 
+  /** Returns true if either option is given. */
+  public boolean isGiven() {
+    return !(record + pin).isEmpty();
+  }
+
   /** Returns the file of configuration record 0. Later records may be beside it. */
   public Path file(RingOptions options) throws IOException {
     return record.toString().isEmpty()

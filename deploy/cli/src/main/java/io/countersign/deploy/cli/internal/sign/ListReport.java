@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.sign;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.sign.ListEvidenceWriter;
 import io.countersign.admin.internal.sign.ListSigning;
 import io.countersign.admin.internal.sign.ListVerification;
 import io.countersign.admin.internal.sign.ListedFiles;
@@ -10,6 +11,7 @@ import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.review.internal.SafeText;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,10 +27,7 @@ final class ListReport {
 
   /** Prints the state of a release, and returns the exit code. */
   static int signed(ListedFiles files, ListSigning.Result release, boolean json) {
-    List<FileResult> results =
-        release.files().isEmpty()
-            ? files.all().stream().map(ListReport::alreadySigned).toList()
-            : release.files().stream().map(SeveralFilesReport::describe).toList();
+    List<FileResult> results = results(files, release);
     int exit = SeveralFilesReport.exit(results);
     String id = release.batches().get(0).id();
     SigningList list = files.list();
@@ -70,13 +69,29 @@ final class ListReport {
     return exit;
   }
 
+  private static List<FileResult> results(ListedFiles files, ListSigning.Result release) {
+    List<FileResult> results = new ArrayList<>();
+    for (ListedFiles.Item item : files.all()) {
+      FileResult one =
+          release.files().isEmpty()
+              ? alreadySigned(item)
+              : SeveralFilesReport.describe(release.files().get(results.size()));
+      String evidence =
+          one.exit() == 0 ? ListEvidenceWriter.destination(files.list(), item).toString() : "";
+      results.add(
+          new FileResult(
+              one.file(), one.exit(), one.id(), one.signature(), evidence, one.detail()));
+    }
+    return results;
+  }
+
   private static FileResult alreadySigned(ListedFiles.Item item) {
     return new FileResult(
         item.input().toString(),
         0,
         "",
         item.result().toString(),
-        item.evidence().toString(),
+        "",
         item.input() + " was already signed");
   }
 

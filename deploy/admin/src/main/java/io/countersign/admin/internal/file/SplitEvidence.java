@@ -1,0 +1,45 @@
+package io.countersign.admin.internal.file;
+
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.Use;
+import io.countersign.protocol.offline.EvidenceCheck;
+import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.EvidenceReport;
+import io.countersign.protocol.offline.Subject;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Optional;
+
+/**
+ * The unverified evidence of one signature, with its batch's list held apart so that all entries
+ * can share one copy.
+ *
+ * @param file the evidence with an empty list
+ * @param list the content of the batch or grant; empty if there is none
+ */
+public record SplitEvidence(EvidenceFile file, Octets list) {
+  public static SplitEvidence of(EvidenceFile whole) {
+    return whole
+        .use()
+        .map(use -> new SplitEvidence(with(whole, use, Octets.EMPTY), use.content()))
+        .orElseGet(() -> new SplitEvidence(whole, Octets.EMPTY));
+  }
+
+  /** Returns the file as a coordinator releases it. */
+  public EvidenceFile whole() {
+    return file.use().map(use -> with(file, use, list)).orElse(file);
+  }
+
+  private static EvidenceFile with(EvidenceFile file, Use use, Octets list) {
+    return file.under(new Use(use.parent(), list, use.slot()));
+  }
+
+  /** Returns the JWS of the batch or grant. */
+  public Optional<String> parent() {
+    return file.use().map(Use::parent);
+  }
+
+  /** Runs all checks but those of the records, from which the caller has made the ring. */
+  public EvidenceReport report(Ring ring, Subject document, Optional<Octets> signature) {
+    return EvidenceCheck.reportUnder(file, list, ring, document, signature);
+  }
+}
