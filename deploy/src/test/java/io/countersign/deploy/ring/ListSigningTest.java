@@ -243,6 +243,17 @@ class ListSigningTest {
   }
 
   @Test
+  void verificationReportsFindingsAndDemandsSignedPaths() throws Exception {
+    sign(list(RULES));
+    write("dist/forgotten.zip", "three");
+    assertThat(verify(list(RULES)).findings()).anyMatch(line -> line.contains("forgotten.zip"));
+    assertFails(
+        verify(list("signing.conf", "from = \"DIR/dist\", signed-paths = true", RULES)),
+        Kind.UNMET,
+        "without a path");
+  }
+
+  @Test
   void aSecondRoundNamesTheFirst() throws Exception {
     ListedFiles first = list(RULES);
     Files.createDirectories(folder.resolve("signed"));

@@ -108,6 +108,7 @@ public final class ListSigning {
 
   /** Asks or resumes, waits, and writes each result with its evidence. Call it once. */
   public Result run(Duration wait) throws IOException, InterruptedException {
+    jobs.retryUntil(Deadline.after(wait));
     try (workers) {
       return sign(wait);
     }
@@ -188,7 +189,7 @@ public final class ListSigning {
         || !receipt.equals(receipt(id, after))) {
       return Optional.empty();
     }
-    ListVerification.Result found = verification().run();
+    ListVerification.Result found = verification().signatures();
     List<BatchState> batches =
         found.batches().stream()
             .map(one -> new BatchState(one.request().key(), one.id().hex(), "completed"))

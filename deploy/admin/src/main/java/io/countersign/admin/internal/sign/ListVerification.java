@@ -18,6 +18,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.internal.record.TrustAnchor;
+import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.offline.EvidenceReport;
 import java.io.IOException;
@@ -47,9 +48,17 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
    *
    * @param batches the release's, in order; none after a failure
    * @param failure that of the first file, or else of the whole; empty if all is good
+   * @param findings the printable lines of {@link ListFindings}, rejections first
    */
   public record Result(
-      List<Checked> files, List<SignedRequest> batches, Optional<AdminException> failure) {
+      List<Checked> files,
+      List<SignedRequest> batches,
+      Optional<AdminException> failure,
+      List<String> findings) {
+    Result(List<Checked> files, List<SignedRequest> batches, Optional<AdminException> failure) {
+      this(files, batches, failure, List.of());
+    }
+
     /** Returns the release's id; empty after a failure. */
     public String release() {
       return batches.isEmpty()
@@ -58,8 +67,22 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
     }
   }
 
-  /** Checks every file, also after one has failed. */
+  /** Checks the signatures, and that other tools would accept what is published. */
   public Result run() throws IOException {
+    Result signed = signatures();
+    ListFindings findings = new ListFindings(files);
+    List<String> rejections = findings.rejections();
+    List<String> lines = Stream.concat(rejections.stream(), findings.warnings().stream()).toList();
+    if (signed.failure().isPresent() || rejections.isEmpty()) {
+      return new Result(signed.files(), signed.batches(), signed.failure(), lines);
+    }
+    AdminException rejected =
+        new VerificationException(Kind.ALTERED, "NOT ACCEPTED: " + String.join("; ", rejections));
+    return new Result(signed.files(), List.of(), Optional.of(rejected), lines);
+  }
+
+  /** Checks every file, also after one has failed. */
+  Result signatures() throws IOException {
     ListEvidence stored;
     try {
       stored = ListEvidence.open(files);
@@ -132,7 +155,9 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
                   demands)
               .run(evidence, records);
       if (verdict.failure().isEmpty()) {
-        requireAsListed(item, verdict.evidence().orElseThrow().findings().request());
+        SigningRequest request = verdict.evidence().orElseThrow().findings().request();
+        requireAsListed(item, request);
+        requireDirectory(item, request);
       }
       return verdict;
     } catch (AdminException e) {
@@ -173,6 +198,22 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
           Kind.ALTERED,
           "it was approved under the name " + approved);
     }
+  }
+
+  /** Compares a signed path also if the list does not demand one. */
+  private void requireDirectory(ListedFiles.Item item, SigningRequest request) {
+    Optional<String> signed =
+        Optional.ofNullable(request.subject())
+            .map(subject -> subject.parameters().get(SignedPath.DIRECTORY));
+    require(
+        signed.isPresent() || !files.list().signedPaths(),
+        Kind.UNMET,
+        "the list has 'signed-paths', but this was approved without a path: sign the list again with --force");
+    String found = SignedPath.composed(files.directory(item));
+    require(
+        signed.map(SignedPath::composed).orElse(found).equals(found),
+        Kind.ALTERED,
+        "it was approved under the path " + SignedPath.orName(request));
   }
 
   /** Returns the batches of good signatures, each of whose entries must be there, in its place. */

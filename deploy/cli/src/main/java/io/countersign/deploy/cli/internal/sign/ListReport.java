@@ -103,6 +103,7 @@ final class ListReport {
         .values()
         .stream()
         .map(same -> (same.size() == 1 ? same.get(0).file() + ": " : "") + same.get(0).detail())
+        .map(SigningList::inSettings)
         .map(SafeText::line)
         .collect(Collectors.joining("\n"));
   }
@@ -123,6 +124,7 @@ final class ListReport {
                 .failure()
                 .map(FailureHandler::sentence)
                 .orElse("release " + found.release() + " is whole, and every signature is good");
+    found.findings().stream().filter(line -> !detail.contains(line)).forEach(Console::say);
     if (json) {
       Map<String, Object> result = new LinkedHashMap<>();
       result.put("exit", exit);
@@ -130,6 +132,7 @@ final class ListReport {
       result.put("detail", detail);
       result.put("release", found.release());
       result.put("files", verdicts);
+      result.put("findings", found.findings());
       Console.json(result);
     } else {
       verdicts.forEach(one -> Console.print(SafeText.line(one.signature()) + ": " + one.detail()));
