@@ -74,7 +74,10 @@ record FormatTemplate(String format, Map<String, String> parameters, SignatureAl
       case DSSE ->
           text.startsWith(DSSE + (text.length() - text.indexOf(' ', DSSE.length()) - 1) + " ");
       case JWS -> JWS.matcher(text).matches() && ContentKind.of(bytes) == ContentKind.JWS;
-      case MINISIGN -> parameters.isEmpty() ? bytes.length == HASH_BYTES : isComment(text);
+      case MINISIGN ->
+          parameters.keySet().stream().allMatch("directory"::equals)
+              ? bytes.length == HASH_BYTES
+              : isComment(text);
       case RAW -> !ContentKind.ofSigningInput(bytes).equals(Optional.of(ContentKind.ADMIN));
     };
   }

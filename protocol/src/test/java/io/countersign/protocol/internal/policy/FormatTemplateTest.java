@@ -55,6 +55,13 @@ class FormatTemplateTest {
   }
 
   @Test
+  void aDirectoryDoesNotMakeAMinisignHashAComment() {
+    assertThat(template("minisign", Map.of("directory", "x64"), SignatureAlgorithm.ED25519))
+        .accepts(HASH)
+        .rejects(HASH + "a");
+  }
+
+  @Test
   void aTrustedCommentIsOneShortLineAfterASignature() {
     assertThat(template("minisign", Map.of("comment", "a"), SignatureAlgorithm.ED25519))
         .accepts("\0".repeat(64) + "a b\tc", "a".repeat(1023))
