@@ -129,7 +129,7 @@ final class AdminReview {
     KeyRecord next = Json.read("key-record", jws.payload().toByteArray(), KeyRecord.class);
     String change =
         "change purposes of key %s: %s (was %s)"
-            .formatted(key.name(), purposes(next), purposes(key.record()));
+            .formatted(key.name(), purposes(ring, next), purposes(ring, key.record()));
     page.headline(Headline.KEY_CHANGE, change);
     return page.finish(
         "key-revision",
@@ -137,7 +137,10 @@ final class AdminReview {
         List.of(new Change("change", "key", List.of(key.name()), change, List.of())));
   }
 
-  private static String purposes(KeyRecord key) {
+  private static String purposes(Ring ring, KeyRecord key) {
+    if (key.signsAnything() && !Entries.signsUnseen(key, ring.policy())) {
+      return key.purposes() + ", and digests of compared files";
+    }
     return key.purposes() + (key.signsAnything() ? ", and any bytes unseen" : "");
   }
 

@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.change.ChangedApprovers;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.limits.LimitText;
 import io.countersign.protocol.internal.link.RetiredLinkKeys;
 import io.countersign.protocol.internal.policy.RuleText;
@@ -347,13 +348,24 @@ final class Entries {
             .collect(Collectors.joining("; "));
   }
 
+  /** Returns true if a key signs digests, and no limit makes its approvers compare those files. */
+  static boolean signsUnseen(KeyRecord key, AccessPolicy policy) {
+    return key.signsAnything()
+        && FileLimits.of(policy.limits(key.name()))
+            .filter(limits -> limits.compare() != FileLimits.Compare.OPTIONAL)
+            .isEmpty();
+  }
+
   private void key(RingRecord.KeyEntry entry, AccessPolicy policy) {
     KeyRecord key = entry.metadata();
     Fields fields =
         entry("key", key.name())
             .put("fingerprint", Fingerprints.publicKey(entry))
             .put("purposes", key.purpose())
-            .flag("signing of any bytes, unseen", key.signsAnything())
+            .flag("signing of any bytes, unseen", signsUnseen(key, policy))
+            .flag(
+                "signing of digests, once approvers have compared the file",
+                key.signsAnything() && !signsUnseen(key, policy))
             .flag("imported, so a whole copy may exist", key.imported())
             .put("minisign key id", Objects.requireNonNullElse(key.minisignId(), ""))
             .put("threshold", key.threshold() + " of " + key.devices().size() + " devices")

@@ -54,6 +54,18 @@ class ConfigurationDiffTest {
     assertThat(perPerson).isLessThan(2048);
   }
 
+  @Test
+  void aKeySignsUnseenOnlyIfApproversNeedNotCompare() {
+    var key = MADE.ring().key(TestRing.MAIN).orElseThrow().record();
+    assertThat(Entries.signsUnseen(key, AccessPolicy.NONE)).isTrue();
+    for (int compare = 1; compare <= 3; compare++) {
+      var limits =
+          new AccessPolicy.Limits(
+              key.name(), List.of(), List.of(), Map.of("format", 1, "compare", compare));
+      assertThat(Entries.signsUnseen(key, AccessPolicy.NONE.with(limits))).isEqualTo(compare == 3);
+    }
+  }
+
   private static long workWith(int people, String enrolment) {
     AccessPolicy policy = AccessPolicy.NONE;
     for (int i = 0; i < people; i++) {
