@@ -14,7 +14,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
-import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
@@ -22,23 +22,20 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The comparison of the entries of a batch with the files of the same names below a directory. */
+/** The comparison of the entries of a batch with the approver's files below a directory. */
 final class BatchCopies {
   private static final int MOST_FILES = 100_000;
 
   private static final int MOST_NAMED = 20;
-
-  private record Compared(Path copy, CopyComparison result) {}
 
   private BatchCopies() {}
 
@@ -50,7 +47,16 @@ final class BatchCopies {
    */
   static Map<Integer, CopyComparison> confirm(
       Ring ring, Mandate batch, KeyFacts key, Path directory) throws IOException {
-    Map<String, Set<Path>> files = files(directory);
+    return confirm(ring, batch, key, directory, /* whole= */ false);
+  }
+
+  /**
+   * @param whole true to count the wrong files first, and then name them all
+   */
+  static Map<Integer, CopyComparison> confirm(
+      Ring ring, Mandate batch, KeyFacts key, Path directory, boolean whole) throws IOException {
+    CopyPairing copies = new CopyPairing(directory);
+    copies.reserve(batch.entries());
     List<Batch.Entry> entries = ((Batch) batch.terms()).entries();
     Map<Integer, CopyComparison> confirmed = new HashMap<>();
     List<String> wrong = new ArrayList<>();
@@ -58,60 +64,48 @@ final class BatchCopies {
     for (int slot = 0; slot < entries.size(); slot++) {
       SigningRequest entry = batch.entries().get(slot);
       Optional<Octets> content = entries.get(slot).enclosed();
-      Map<Verdict, Compared> found = compare(entry, key, content, files);
-      Compared same = found.get(Verdict.MATCHES);
-      Compared other = found.get(Verdict.DIFFERS);
-      Compared unclear = found.get(Verdict.UNKNOWN);
-      if (same != null) {
-        confirmed.put(slot, same.result());
-      } else if (other != null) {
+      Optional<String> objection = SignedPath.objection(entry);
+      CopyPairing.Compared found = copies.compare(entry, key, content).orElse(null);
+      if (objection.isPresent()) {
+        wrong.add(label(slot, entry) + ": " + objection.get());
+      } else if (found != null && found.matches()) {
+        confirmed.put(slot, found.result());
+      } else if (found != null && found.result().verdict() == Verdict.DIFFERS) {
         wrong.add(
             "%s is not the document of %s%s"
                 .formatted(
-                    SafeText.line(other.copy().toString()),
+                    SafeText.line(found.copy().toString()),
                     label(slot, entry),
-                    other.result().because()));
-      } else if (unclear != null) {
-        unknown.add("%s (%s)".formatted(label(slot, entry), unclear.result().detail()));
+                    found.result().because()));
+      } else if (found != null) {
+        unknown.add("%s (%s)".formatted(label(slot, entry), found.result().detail()));
       } else if (FileClaim.needsCopy(entry) || !MandateReview.isShown(ring, batch, slot)) {
         wrong.add(
-            "the batch has %s, and %s has no such file".formatted(label(slot, entry), directory));
+            "the batch has %s, and %s has no such file%s"
+                .formatted(label(slot, entry), directory, copies.hint(entry)));
       }
     }
     if (!wrong.isEmpty()) {
-      throw new AdminException(Reason.INTEGRITY, some(wrong) + ": nothing is signed");
+      unknown.forEach(one -> wrong.add("your copy cannot be compared with " + one));
+      String verdict =
+          whole
+              ? "%d of %d files do not match your copies:\n".formatted(wrong.size(), entries.size())
+              : "";
+      throw new AdminException(
+          Reason.INTEGRITY, verdict + some(wrong, whole) + ": nothing is signed");
     }
     if (!unknown.isEmpty()) {
       throw new AdminException(
           Reason.LOCAL,
           "your copy cannot be compared with %s: ask the requester to send it as a request of its own"
-              .formatted(some(unknown)));
+              .formatted(some(unknown, whole)));
     }
     return confirmed;
   }
 
-  /** Compares the files of an entry's name, until one matches without a warning. */
-  private static Map<Verdict, Compared> compare(
-      SigningRequest entry, KeyFacts key, Optional<Octets> content, Map<String, Set<Path>> files)
-      throws IOException {
-    Set<Path> copies = new LinkedHashSet<>(files.getOrDefault(NamedFile.nameOf(entry), Set.of()));
-    if (entry.subject() == null) {
-      copies.addAll(files.getOrDefault(entry.name(), Set.of()));
-    }
-    Map<Verdict, Compared> found = new EnumMap<>(Verdict.class);
-    for (Path copy : copies) {
-      CopyComparison result = CopyComparison.of(entry, key, content, copy);
-      found.put(result.verdict(), new Compared(copy, result));
-      if (result.verdict() == Verdict.MATCHES && result.warnings().isEmpty()) {
-        break;
-      }
-    }
-    return found;
-  }
-
-  private static String some(List<String> problems) {
-    int more = problems.size() - MOST_NAMED;
-    return String.join(";\n", problems.stream().limit(MOST_NAMED).toList())
+  private static String some(List<String> problems, boolean whole) {
+    int more = whole ? 0 : Math.max(0, problems.size() - MOST_NAMED);
+    return String.join(";\n", problems.subList(0, problems.size() - more))
         + (more > 0 ? ";\nand " + more + " more" : "");
   }
 
@@ -134,7 +128,7 @@ final class BatchCopies {
   }
 
   private static String label(int slot, SigningRequest entry) {
-    return "entry " + (slot + 1) + ", " + SafeText.line(NamedFile.nameOf(entry));
+    return "entry " + (slot + 1) + ", " + SafeText.line(SignedPath.orName(entry));
   }
 
   /** Lists the files by name. The requester chose the entries' names, so none is used as a path. */
@@ -153,7 +147,7 @@ final class BatchCopies {
           for (String name :
               List.of(String.valueOf(path.getFileName()), DetachedSignatures.shortName(path))) {
             byName
-                .computeIfAbsent(PendingRequests.printable(name), unused -> new LinkedHashSet<>())
+                .computeIfAbsent(PendingRequests.printable(name), unused -> new TreeSet<>())
                 .add(path);
           }
         }

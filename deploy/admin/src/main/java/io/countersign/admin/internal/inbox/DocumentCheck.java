@@ -6,6 +6,7 @@ import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.InputFile;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.deploy.client.Document;
+import io.countersign.deploy.review.internal.BatchSummary;
 import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.deploy.review.internal.CrlReview;
 import io.countersign.deploy.review.internal.FileClaim;
@@ -36,6 +37,8 @@ import java.util.Optional;
 public final class DocumentCheck {
   private final String document;
   private final boolean full;
+  private final boolean summarize;
+  private Optional<BatchSummary> batch = Optional.empty();
 
   /** Present once the own copy is known to be what the signed bytes were made from. */
   private Optional<CopyComparison> match = Optional.empty();
@@ -47,13 +50,21 @@ public final class DocumentCheck {
    * @param full whether the review shows long values whole
    */
   public DocumentCheck(String document, boolean full) {
+    this(document, full, /* summarize= */ false);
+  }
+
+  /**
+   * @param summarize whether a batch is also summarized for a {@link ShortSheet}
+   */
+  public DocumentCheck(String document, boolean full, boolean summarize) {
+    this.summarize = summarize;
     this.document = document;
     this.full = full;
   }
 
   /** Returns a check of another request against the same copies. */
   DocumentCheck again() {
-    return new DocumentCheck(document, full);
+    return new DocumentCheck(document, full, summarize);
   }
 
   /** Returns the directory of the own copies, if one is named. */
@@ -201,6 +212,10 @@ public final class DocumentCheck {
     return seen;
   }
 
+  Optional<BatchSummary> batch() {
+    return batch;
+  }
+
   private Seen seenAlone(
       Ring ring, SigningRequest request, Optional<Octets> content, Review review) {
     if (isRebuilt(request, match.isPresent())) {
@@ -242,9 +257,16 @@ public final class DocumentCheck {
       Map<Integer, CopyComparison> confirmed =
           copies
               ? BatchCopies.confirm(
-                  person.ring(), mandate, keyOf(person, request), Path.of(document))
+                  person.ring(),
+                  mandate,
+                  keyOf(person, request),
+                  Path.of(document),
+                  full || summarize)
               : Map.of();
       seen = seenInBatch(person.ring(), mandate, confirmed);
+      if (summarize && RequestKind.of(request) == RequestKind.BATCH) {
+        batch = Optional.of(BatchSummary.of(person.ring(), mandate, confirmed));
+      }
       return MandateReview.of(person.ring(), mandate, confirmed, full);
     }
     if (match.isPresent() && RequestKind.of(request) != RequestKind.CRL) {

@@ -252,8 +252,7 @@ public record InboxListing(
     }
   }
 
-  /** Returns the list, in which the batches of a verified release are one entry. */
-  public List<String> lines() {
+  private List<List<Entry>> groups() {
     Map<String, List<Entry>> grouped = new LinkedHashMap<>();
     for (Entry entry : requests) {
       if (covered.contains(entry.summary().id())) {
@@ -265,8 +264,20 @@ public record InboxListing(
               .orElse(entry.summary().id());
       grouped.computeIfAbsent(first, unused -> new ArrayList<>()).add(entry);
     }
+    return List.copyOf(grouped.values());
+  }
+
+  /** Returns one line for each release or other request, by the id that selects it. */
+  public Map<String, String> choices() {
+    Map<String, String> choices = new LinkedHashMap<>();
+    groups().forEach(group -> choices.put(group.get(0).summary().id(), firstLine(group)));
+    return choices;
+  }
+
+  /** Returns the list, in which the batches of a verified release are one entry. */
+  public List<String> lines() {
     List<String> lines = new ArrayList<>();
-    for (List<Entry> group : grouped.values()) {
+    for (List<Entry> group : groups()) {
       lines.add(firstLine(group));
       group.stream().flatMap(entry -> entry.details().stream()).distinct().forEach(lines::add);
     }

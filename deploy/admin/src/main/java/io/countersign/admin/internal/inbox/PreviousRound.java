@@ -51,13 +51,13 @@ final class PreviousRound {
     }
   }
 
-  private final Map<String, Set<Path>> copies;
+  private final CopyPairing copies;
   private final List<Entry> signed;
 
   /** The hashes of the matching copies by name, so that repeated lines do not read a file again. */
   private final Map<String, Set<String>> signedHashes = new HashMap<>();
 
-  private PreviousRound(Map<String, Set<Path>> copies, List<Entry> signed) {
+  private PreviousRound(CopyPairing copies, List<Entry> signed) {
     this.copies = copies;
     this.signed = signed;
   }
@@ -95,7 +95,7 @@ final class PreviousRound {
       lines.add("          add --document DIR to check a checksum list against that round");
       return lines;
     }
-    PreviousRound round = new PreviousRound(BatchCopies.files(directory.get()), signed);
+    PreviousRound round = new PreviousRound(new CopyPairing(directory.get()), signed);
     for (ReleaseBatches.Part part : batches.parts()) {
       for (Entry entry : entries(part.seat(), part.asked())) {
         lines.addAll(round.checksums(entry));
@@ -180,7 +180,7 @@ final class PreviousRound {
   }
 
   private List<ChecksumList.Line> listOf(Entry entry) throws IOException {
-    for (Path copy : copies.getOrDefault(entry.name(), Set.of())) {
+    for (Path copy : copies.possible(entry.request())) {
       if (Files.size(copy) <= LONGEST_LIST_BYTES) {
         List<ChecksumList.Line> lines =
             ChecksumList.lines(new String(Files.readAllBytes(copy), StandardCharsets.UTF_8));
@@ -198,7 +198,7 @@ final class PreviousRound {
     if (hashes == null) {
       hashes = new HashSet<>();
       for (Entry entry : signed.stream().filter(one -> one.name().equals(name)).toList()) {
-        for (Path copy : copies.getOrDefault(name, Set.of())) {
+        for (Path copy : copies.possible(entry.request())) {
           if (entry.matches(copy)) {
             hashes.add(DocumentDigests.hash("SHA-256", copy).hex());
           }

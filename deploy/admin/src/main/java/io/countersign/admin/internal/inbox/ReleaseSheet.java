@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -33,10 +34,7 @@ public record ReleaseSheet(Release release, List<Sheet> batches, List<String> pr
     lines.add("asked by  " + first.request().requester());
     lines.addAll(batches.get(0).linkLines());
     lines.add("release   " + release.id() + ", verified to bind " + keys(release.keys()));
-    if (!leftOut().isEmpty()) {
-      lines.add("left out  " + keys(leftOut()) + ": not yours to decide, or completed");
-    }
-    lines.addAll(previous);
+    lines.addAll(scopeLines());
     for (Sheet batch : batches) {
       lines.add("");
       lines.add(
@@ -55,6 +53,26 @@ public record ReleaseSheet(Release release, List<Sheet> batches, List<String> pr
               lines.addAll(claims);
             });
     return lines;
+  }
+
+  private List<String> scopeLines() {
+    List<String> lines = new ArrayList<>();
+    if (!leftOut().isEmpty()) {
+      lines.add("left out  " + keys(leftOut()) + ": not yours to decide, or completed");
+    }
+    lines.addAll(previous);
+    return lines;
+  }
+
+  /** Returns the short form, if every batch was summarized. */
+  public Optional<ShortSheet> shortForm() {
+    if (batches.stream().anyMatch(one -> one.batch().isEmpty())) {
+      return Optional.empty();
+    }
+    List<String> remarks = new ArrayList<>();
+    release.warnings().forEach(warning -> remarks.addAll(Review.warningRows(warning)));
+    remarks.addAll(scopeLines());
+    return Optional.of(new ShortSheet(release.headline(), batches, remarks));
   }
 
   /** Returns the lines that a person reads just before they confirm. */

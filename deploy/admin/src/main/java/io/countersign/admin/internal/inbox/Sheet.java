@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.agent.internal.delegation.Authority;
 import io.countersign.coordinator.internal.request.GrantUses;
 import io.countersign.deploy.review.internal.ApprovalProgress;
+import io.countersign.deploy.review.internal.BatchSummary;
 import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.deploy.review.internal.FileClaim;
 import io.countersign.deploy.review.internal.Headline;
@@ -36,6 +37,7 @@ import java.util.stream.Collectors;
  * @param match present if the signature would cover the person's copy
  * @param follows by device, the verified approvers whom this person's approval follows
  * @param seen what an approval would state; absent until the document is checked
+ * @param batch present if a batch was summarized
  */
 public record Sheet(
     Ring ring,
@@ -45,7 +47,8 @@ public record Sheet(
     Optional<Review> review,
     Optional<CopyComparison> match,
     Map<String, List<String>> follows,
-    Optional<Seen> seen) {
+    Optional<Seen> seen,
+    Optional<BatchSummary> batch) {
   static final String CLAIMS = "The rest is the coordinator's claim:";
 
   public static Sheet of(Approver person, Approver.VerifiedRequest asked) {
@@ -57,24 +60,34 @@ public record Sheet(
         Optional.empty(),
         Optional.empty(),
         Map.of(),
+        Optional.empty(),
         Optional.empty());
   }
 
   public Sheet showing(Review content) {
-    return new Sheet(ring, agent, authority, asked, Optional.of(content), match, follows, seen);
+    return new Sheet(
+        ring, agent, authority, asked, Optional.of(content), match, follows, seen, batch);
   }
 
   public Sheet comparedBy(DocumentCheck check) {
     return new Sheet(
-        ring, agent, authority, asked, review, check.match(), follows, Optional.of(check.seen()));
+        ring,
+        agent,
+        authority,
+        asked,
+        review,
+        check.match(),
+        follows,
+        Optional.of(check.seen()),
+        check.batch());
   }
 
   Sheet following(Map<String, List<String>> predecessors) {
-    return new Sheet(ring, agent, authority, asked, review, match, predecessors, seen);
+    return new Sheet(ring, agent, authority, asked, review, match, predecessors, seen, batch);
   }
 
   Sheet about(Approver.VerifiedRequest later) {
-    return new Sheet(ring, agent, authority, later, review, match, follows, seen);
+    return new Sheet(ring, agent, authority, later, review, match, follows, seen, batch);
   }
 
   public RequestSummary summary() {
@@ -95,6 +108,13 @@ public record Sheet(
     return lines;
   }
 
+  /** Returns the short form, if this is a large batch that was summarized. */
+  public Optional<ShortSheet> shortForm() {
+    return batch
+        .filter(BatchSummary::isLarge)
+        .map(large -> new ShortSheet(headline(), List.of(this), List.of()));
+  }
+
   List<String> linkLines() {
     return linkedPerson()
         .map(name -> "linked to " + name + ", who controls that requester")
@@ -107,12 +127,7 @@ public record Sheet(
     List<String> lines = new ArrayList<>(new FileClaim(request(), match).lines());
     review.ifPresent(content -> lines.addAll(content.lines()));
 
-    authority.ifPresent(
-        right ->
-            lines.add(
-                "acting    "
-                    + right.acting().text()
-                    + (right.need() > 1 ? "; " + right.need() + " delegates must sign" : "")));
+    lines.addAll(actingLines());
     if (!follows.isEmpty()) {
       lines.add("signs for " + String.join(", ", follows.keySet()));
     }
@@ -125,6 +140,36 @@ public record Sheet(
                   UnlockDocument.isRequested(request()) ? "" : ", for this request"));
     }
     lines.addAll(chainLines());
+    lines.addAll(colleagueLines());
+    return lines;
+  }
+
+  /** Returns the verified lines on the approvals, in words that several keys can share. */
+  List<String> shortApprovalLines() {
+    List<String> lines = new ArrayList<>(actingLines());
+    if (!unlocks().isEmpty()) {
+      lines.add("unlocks   approving also unlocks shares at " + String.join(", ", unlocks()));
+    }
+    follows.values().stream()
+        .filter(chain -> !chain.isEmpty())
+        .distinct()
+        .forEach(chain -> lines.add("follows   " + String.join(", then ", chain) + ", verified"));
+    lines.addAll(colleagueLines());
+    return lines;
+  }
+
+  private List<String> actingLines() {
+    return authority.stream()
+        .map(
+            right ->
+                "acting    "
+                    + right.acting().text()
+                    + (right.need() > 1 ? "; " + right.need() + " delegates must sign" : ""))
+        .toList();
+  }
+
+  private List<String> colleagueLines() {
+    List<String> lines = new ArrayList<>();
     comments()
         .forEach(
             (author, text) -> lines.add("comment   " + author + " says: " + SafeText.quoted(text)));
@@ -159,9 +204,13 @@ public record Sheet(
     List<String> lines = new ArrayList<>(headline().rows());
     lines.addAll(checkLines());
     lines.addAll(standing().refusalLines());
-    String effect = approving();
-    lines.add(Character.toUpperCase(effect.charAt(0)) + effect.substring(1) + ".");
+    lines.add(approvingSentence());
     return lines;
+  }
+
+  String approvingSentence() {
+    String effect = approving();
+    return Character.toUpperCase(effect.charAt(0)) + effect.substring(1) + ".";
   }
 
   /** Says how far the person has checked the bytes to be signed. */
@@ -298,13 +347,18 @@ public record Sheet(
         .filter(name -> !name.isEmpty());
   }
 
-  public List<String> warnings() {
+  List<String> nameWarnings() {
     List<String> warnings =
         new ArrayList<>(SafeText.warnings("the document's name", request().name()));
     String file = NamedFile.nameOf(request());
     if (!request().name().startsWith(file)) {
       warnings.addAll(SafeText.warnings("the file's name", file));
     }
+    return warnings;
+  }
+
+  public List<String> warnings() {
+    List<String> warnings = new ArrayList<>(nameWarnings());
     review.ifPresent(content -> warnings.addAll(content.warnings()));
     if (review.filter(content -> !content.kind().equals("unseen")).isEmpty()) {
       warnings.addAll(KeySignatureReview.unshown(request()));

@@ -3,16 +3,20 @@ package io.countersign.admin.internal.inbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.countersign.admin.AdminException;
 import io.countersign.client.FileFormat;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.KeyFacts;
+import io.countersign.deploy.review.internal.BatchSummary;
 import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.testing.UnsignedRequests;
@@ -25,9 +29,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -97,7 +104,10 @@ class BatchCopiesTest {
       Mandate batch =
           enclosing(signed.name(), signed.content().orElseThrow(), signed.subject().orElseThrow());
 
-      assertThat(confirm(batch).get(0).warnings()).isEmpty();
+      assertThat(confirm(batch).get(0).warnings())
+          .singleElement()
+          .asString()
+          .startsWith("unix/app, windows/app could be exchanged");
     }
   }
 
@@ -130,6 +140,122 @@ class BatchCopiesTest {
       }
       assertThatThrownBy(() -> BatchCopies.files(zip.getPath("/")))
           .hasMessageContaining("name a smaller directory");
+    }
+  }
+
+  record Pairing(
+      String label,
+      boolean signedPaths,
+      Map<String, String> asked,
+      Map<String, String> copies,
+      String verdict) {}
+
+  @Test
+  void pairsFilesAsTheConsoleDoes() throws IOException {
+    for (Pairing one :
+        new ObjectMapper()
+            .readValue(Path.of("../acceptance/web/pairing.json").toFile(), Pairing[].class)) {
+      assertThat(verdict(one.signedPaths(), one.asked(), one.copies()))
+          .as(one.label())
+          .isEqualTo(one.verdict());
+    }
+  }
+
+  @Test
+  void aMisleadingDirectoryIsRefusedAlsoIfItExists() throws IOException {
+    for (String directory : List.of("./a", "a/", "a//b", "...", "a ", "C:", "a\\b")) {
+      Map<String, String> files = Map.of(directory + "/app", "x");
+      assertThat(verdict(true, files, files)).as(directory).isEqualTo("refused");
+    }
+    assertThat(List.of("", "/a", "..", "a\u2215b", "\u2025", "a\u200b"))
+        .noneMatch(SignedPath::isDirectory);
+    assertThat(List.of(".", ".well-known", "my app/1.0", "caf\u00e9"))
+        .allMatch(SignedPath::isDirectory);
+  }
+
+  @Test
+  void twoRulesMaySignEachOfTwoNamesakes() throws IOException {
+    var asked =
+        new TreeMap<>(Map.of("1/app", "arm", "2/app", "arm", "3/app", "x64", "4/app", "x64"));
+    assertThat(verdict(false, asked, Map.of("arm/app", "arm", "x64/app", "x64")))
+        .isEqualTo("ambiguous");
+  }
+
+  @Test
+  void aThousandNamesakesArePaired() throws IOException {
+    Map<String, String> files = new HashMap<>();
+    IntStream.range(0, 1000).forEach(i -> files.put(i + "/app", "build " + i));
+    assertThat(verdict(false, files, files)).isEqualTo("ambiguous");
+  }
+
+  @Test
+  void theSummaryKeepsEveryWarningAndEveryShownLine() {
+    List<Batch.Entry> entries = new ArrayList<>();
+    for (int i = 0; i < 30; i++) {
+      Octets text = TestMandates.content("line\n".repeat(50) + "last");
+      entries.add(
+          new Batch.Entry(
+              "p\u0430y" + i,
+              "document",
+              UnsignedRequests.RSA.label(),
+              text.length(),
+              text.sha256().hex(),
+              text));
+    }
+    BatchSummary summary =
+        BatchSummary.of(MADE.ring(), MAKE.of(Batch.PURPOSE, Batch.of(entries)), Map.of());
+
+    assertThat(summary.warnings()).filteredOn(text -> text.contains("mixes")).hasSize(30);
+    assertThat(summary.exceptions()).filteredOn("  | last"::equals).hasSize(30);
+    assertThat(BatchSummary.of(MADE.ring(), MAKE.batch("a", "b"), Map.of()).unseen())
+        .containsExactly("a", "b");
+  }
+
+  private String verdict(boolean signedPaths, Map<String, String> asked, Map<String, String> copies)
+      throws IOException {
+    Path top = Files.createTempDirectory(folder, "copies");
+    for (Map.Entry<String, String> copy : copies.entrySet()) {
+      Path file = top.resolve(copy.getKey());
+      Files.createDirectories(file.resolveSibling(""));
+      Files.writeString(file, copy.getValue());
+    }
+    List<Batch.Entry> entries = new ArrayList<>();
+    asked.forEach(
+        (path, text) -> {
+          int slash = path.lastIndexOf('/');
+          String name = path.substring(slash + 1);
+          String hash = TestMandates.content(text).sha256().hex();
+          var subject =
+              new FileSubject(
+                  name,
+                  text.length(),
+                  hash,
+                  "raw",
+                  Map.of("directory", slash < 0 ? "." : path.substring(0, slash)));
+          entries.add(
+              new Batch.Entry(
+                  name,
+                  "document",
+                  UnsignedRequests.RSA.label(),
+                  text.length(),
+                  hash,
+                  Octets.EMPTY,
+                  signedPaths ? subject : null));
+        });
+    try {
+      return BatchCopies.confirm(
+                  MADE.ring(),
+                  MAKE.of(Batch.PURPOSE, Batch.of(entries)),
+                  KeyFacts.of(KEY, Instant.EPOCH),
+                  top)
+              .values()
+              .stream()
+              .allMatch(one -> one.warnings().isEmpty())
+          ? "matches"
+          : "ambiguous";
+    } catch (AdminException e) {
+      assertThat(e.reason()).isEqualTo(AdminException.Reason.INTEGRITY);
+      return "refused";
     }
   }
 

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Whether a requested signature would cover an approver's own file. The console's {@code
@@ -278,6 +279,17 @@ public record CopyComparison(
 
   private static CopyComparison unknown(String why) {
     return new CopyComparison(Verdict.UNKNOWN, "", why, List.of());
+  }
+
+  /** Returns a match with a further warning. */
+  public CopyComparison warning(String warning) {
+    return new CopyComparison(
+        verdict,
+        format,
+        detail,
+        Stream.concat(warnings.stream(), Stream.of(warning)).toList(),
+        choices,
+        text);
   }
 
   /** Returns the reason for a difference in parentheses, after a space, or nothing. */

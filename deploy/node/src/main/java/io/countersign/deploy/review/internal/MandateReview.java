@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -22,10 +23,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Reviews a batch as its list, and a grant as what it allows. */
 public final class MandateReview {
-  private static final int MOST_ENTRIES = 20;
+  static final int MOST_ENTRIES = 20;
   private static final int MOST_WARNINGS = 20;
 
   private MandateReview() {}
@@ -130,14 +132,8 @@ public final class MandateReview {
               .map(Headline::sentence)
               .orElseGet(() -> Headline.name(NamedFile.nameOf(entry))));
       String which = "entry " + (slot + 1);
-      warnings.addAll(SafeText.warnings("the name of " + which, NamedFile.nameOf(entry)));
-      claim
-          .match()
-          .ifPresent(one -> one.warnings().forEach(text -> warnings.add(which + ": " + text)));
-      content.ifPresent(one -> one.warnings().forEach(text -> warnings.add(which + ": " + text)));
-      if (content.isEmpty()) {
-        KeySignatureReview.unshown(entry).forEach(text -> warnings.add(which + ": " + text));
-      }
+      warnings.addAll(nameWarnings("the name of " + which, entry));
+      warnings(claim, content).forEach(text -> warnings.add(which + ": " + text));
       unseen += !shown && claim.match().isEmpty() ? 1 : 0;
     }
     if (listed < entries.size()) {
@@ -179,6 +175,25 @@ public final class MandateReview {
         Optional.of(headline(kinds, KeySignatureReview.abridged(names))));
   }
 
+  /** Checks each name in an entry's path alone, since directories may be in different scripts. */
+  static List<String> nameWarnings(String what, SigningRequest entry) {
+    return SignedPath.of(entry)
+        .map(path -> Stream.of(path.split("/")))
+        .orElseGet(() -> Stream.of(NamedFile.nameOf(entry)))
+        .flatMap(name -> SafeText.warnings(what, name).stream())
+        .toList();
+  }
+
+  /** Returns the warnings about an entry's directory, copy and content. */
+  static List<String> warnings(FileClaim claim, Optional<Review> content) {
+    List<String> warnings = new ArrayList<>();
+    SignedPath.objection(claim.request()).ifPresent(warnings::add);
+    claim.match().ifPresent(one -> warnings.addAll(one.warnings()));
+    warnings.addAll(
+        content.map(Review::warnings).orElseGet(() -> KeySignatureReview.unshown(claim.request())));
+    return warnings;
+  }
+
   /** Returns what the requester chose for a matched entry. Signing times count by their day. */
   private static Map<String, String> choices(SigningRequest entry, CopyComparison match) {
     Map<String, String> all = new HashMap<>(match.choices());
@@ -200,14 +215,14 @@ public final class MandateReview {
   }
 
   /** Only an entry's first row starts at the margin, so no name or content can imitate an entry. */
-  private static List<String> lines(int slot, FileClaim claim, Optional<Review> content) {
+  static List<String> lines(int slot, FileClaim claim, Optional<Review> content) {
     SigningRequest entry = claim.request();
     String indent = "    ";
     String continued = indent.repeat(2);
     String size = entry.size() < 0 ? "size unknown" : entry.size() + " bytes";
     List<String> lines =
         new ArrayList<>(
-            Page.rows((slot + 1) + ". " + SafeText.line(NamedFile.nameOf(entry)), continued));
+            Page.rows((slot + 1) + ". " + SafeText.line(SignedPath.orName(entry)), continued));
     lines.add(indent + entry.purpose() + ", " + size + ", " + entry.alg());
     lines.addAll(Page.rows(indent + entry.digest(), indent));
     if (claim.file().isPresent()) {

@@ -180,7 +180,12 @@ public record Review(
 
   /** Returns a warning in rows that a terminal need not fold. */
   public static List<String> warningRows(String warning) {
-    return Page.rows("WARNING   " + warning, " ".repeat(10));
+    return rows("WARNING   " + warning);
+  }
+
+  /** Folds a labelled line of safe text, with further rows indented past the label. */
+  public static List<String> rows(String line) {
+    return Page.rows(line, " ".repeat(10));
   }
 
   /** Returns the review as lines of text, without the warnings. */

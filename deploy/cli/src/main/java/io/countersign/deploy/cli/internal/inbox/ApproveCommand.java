@@ -1,20 +1,28 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.inbox.ChangeUnlocks;
+import io.countersign.admin.internal.inbox.InboxListing;
 import io.countersign.admin.internal.inbox.PreparedApproval;
 import io.countersign.admin.internal.inbox.ReleaseApproval;
 import io.countersign.admin.internal.inbox.ReleaseBatches;
+import io.countersign.admin.internal.inbox.ReleaseDecision;
 import io.countersign.admin.internal.inbox.Selection;
+import io.countersign.admin.internal.inbox.ShortSheet;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RemarkConverter;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
@@ -46,7 +54,11 @@ public final class ApproveCommand implements Callable<Integer> {
   @Mixin private ApproverOptions options = new ApproverOptions();
   @Mixin private ForOption behalf = new ForOption();
 
-  @Parameters(paramLabel = "REQUEST", description = "The request id, or a unique prefix of it.")
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "REQUEST",
+      description =
+          "The request id, or a unique prefix of it (default at a terminal: choose from your inbox).")
   private String request = "";
 
   @Mixin private DocumentOptions document = new DocumentOptions();
@@ -86,13 +98,49 @@ public final class ApproveCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, "--valid-for must be at least 1m, so that the devices get it in time");
     }
+    if (request.isEmpty()
+        && (yes || options.json() || options.isNonInteractive() || terminal().isEmpty())) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "Missing required parameter: 'REQUEST'. Find its id with 'countersign inbox'");
+    }
     Optional<String> principal = behalf.principal();
     try (Approver person = options.open()) {
-      Selection selected = Selection.toDecide(person, request, principal);
+      String id =
+          request.isEmpty()
+              ? choose(
+                  InboxListing.fetch(person, /* all= */ false, Console::say).choices(),
+                  terminal().orElseThrow())
+              : request;
+      Selection selected = Selection.toDecide(person, id, principal);
       return selected instanceof ReleaseBatches release
           ? approve(person, release)
           : approve(person, (Selection.Single) selected);
     }
+  }
+
+  /** Offers the waiting requests by number, and returns the id of the chosen one. */
+  static String choose(Map<String, String> waiting, Function<String, @Nullable String> terminal) {
+    if (waiting.isEmpty()) {
+      throw new CommandFailure(ExitCode.LOCAL, "no requests are waiting for you");
+    }
+    Map<String, String> ids = new HashMap<>();
+    List<String> rows = new ArrayList<>();
+    waiting.forEach(
+        (id, line) -> {
+          String number = String.valueOf(ids.size() + 1);
+          ids.put(number, id);
+          rows.addAll(Review.rows(number + ". " + line));
+        });
+    String answer =
+        terminal.apply(
+            String.join("\n", rows) + "\nWhich one do you want to read? Type its number: ");
+    String id = answer == null ? null : ids.get(answer.strip());
+    if (id == null) {
+      throw new CommandFailure(
+          ExitCode.REFUSED, "no listed number was typed, so nothing is signed");
+    }
+    return id;
   }
 
   private int approve(Approver person, Selection.Single single)
@@ -102,10 +150,14 @@ public final class ApproveCommand implements Callable<Integer> {
         PreparedApproval.of(person, single.asked(), document.check(), digest);
     ChangeUnlocks unlocks = ChangeUnlocks.of(person, single.asked(), behalf.principal());
     single.warningRows().forEach(Console::say);
-    show(approval.sheet().lines());
+    Optional<ShortSheet> brief = approval.sheet().shortForm();
+    show(brief.map(ShortSheet::lines).orElseGet(approval.sheet()::lines));
     unlocks.lines().forEach(Console::say);
     approval.requireShown();
-    ask(person, approval.sheet().checkLines(), approval.sheet().confirmation());
+    ask(
+        person,
+        approval.sheet().checkLines(),
+        brief.map(ShortSheet::confirmation).orElseGet(approval.sheet()::confirmation));
     unlocks.approve(validFor, comment, Console::say);
     return Decisions.report(
         person,
@@ -116,15 +168,26 @@ public final class ApproveCommand implements Callable<Integer> {
 
   private int approve(Approver person, ReleaseBatches release)
       throws IOException, InterruptedException {
-    ReleaseApproval approval = new ReleaseApproval(release, document.check(), digest);
-    show(approval.sheet().lines());
+    ReleaseApproval approval;
+    try {
+      approval = new ReleaseApproval(release, document.check(), digest);
+    } catch (AdminException e) {
+      if (document.isShort()) {
+        show(release.release().headline().rows());
+      }
+      throw e;
+    }
+    Optional<ShortSheet> brief = approval.sheet().shortForm();
+    show(brief.map(ShortSheet::lines).orElseGet(approval.sheet()::lines));
     approval.requireShown();
-    ask(person, approval.sheet().checkLines(), approval.sheet().confirmation());
-    return Decisions.report(
+    ask(
         person,
-        approval.submit(validFor, comment, Console::say),
-        Statement.APPROVE,
-        options.json());
+        approval.sheet().checkLines(),
+        brief.map(ShortSheet::confirmation).orElseGet(approval.sheet()::confirmation));
+    ReleaseDecision decision = approval.submit(validFor, comment, Console::say);
+    return brief.isEmpty() || options.json() || decision.isPending()
+        ? Decisions.report(person, decision, Statement.APPROVE, options.json())
+        : Decisions.reportShortly(person, decision);
   }
 
   private void show(List<String> lines) {

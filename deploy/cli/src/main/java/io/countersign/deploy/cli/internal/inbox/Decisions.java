@@ -8,6 +8,7 @@ import io.countersign.admin.internal.inbox.ReleaseBatches;
 import io.countersign.admin.internal.inbox.ReleaseDecision;
 import io.countersign.admin.internal.inbox.Selection;
 import io.countersign.admin.internal.inbox.Sheet;
+import io.countersign.admin.internal.inbox.ShortSheet;
 import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
@@ -59,6 +60,22 @@ final class Decisions {
       }
     }
     return (decision.isPending() ? ExitCode.PENDING : ExitCode.DONE).code();
+  }
+
+  /** Prints an approval of a release once for all keys, and returns the exit code. */
+  static int reportShortly(Approver person, ReleaseDecision decision) {
+    List<Sheet> sheets = decision.batches().stream().map(Decision::sheet).toList();
+    ShortSheet.merged(
+            sheets,
+            sheet ->
+                List.of(
+                    person.name()
+                        + " approved the release"
+                        + (sheet.authority().isPresent() ? " for " + sheet.agent() : "")
+                        + "; "
+                        + sheet.summary().outlook()))
+        .forEach(Console::print);
+    return ExitCode.DONE.code();
   }
 
   /** Prints a decision and the request's new state, and returns the exit code. */

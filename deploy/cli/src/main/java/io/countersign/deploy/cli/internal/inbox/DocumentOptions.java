@@ -14,10 +14,19 @@ final class DocumentOptions {
               + " name a directory that holds your copies.")
   private String document = "";
 
-  @Option(names = "--full", description = "Show long text, values and lists without cutting them.")
+  @Option(
+      names = "--full",
+      description =
+          "Show long text, values and lists without cutting them, and each file of a release.")
   private boolean full;
 
   DocumentCheck check() {
-    return new DocumentCheck(document, full);
+    return new DocumentCheck(document, full, isShort());
+  }
+
+  /** Returns true if a person reads the output, and has not asked for all of it. */
+  @SuppressWarnings("SystemConsoleNull")
+  boolean isShort() {
+    return !full && System.console() != null;
   }
 }

@@ -9,6 +9,7 @@ import io.countersign.admin.internal.inbox.ReleaseBatches;
 import io.countersign.admin.internal.inbox.ReleaseSheet;
 import io.countersign.admin.internal.inbox.Selection;
 import io.countersign.admin.internal.inbox.Sheet;
+import io.countersign.admin.internal.inbox.ShortSheet;
 import io.countersign.coordinator.internal.assessment.PauseFindings;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.deploy.cli.CommandFailure;
@@ -112,7 +113,7 @@ public final class InboxCommand implements Callable<Integer> {
     if (options.json()) {
       Console.json(sheet.json());
     } else {
-      sheet.lines().forEach(Console::print);
+      sheet.shortForm().map(ShortSheet::lines).orElseGet(sheet::lines).forEach(Console::print);
     }
   }
 
@@ -130,7 +131,9 @@ public final class InboxCommand implements Callable<Integer> {
       Console.json(sheet.json());
     } else {
       sheet
-          .lines()
+          .shortForm()
+          .map(ShortSheet::lines)
+          .orElseGet(sheet::lines)
           .forEach(
               target.isPresent() ? line -> Console.report(target.get(), line) : Console::print);
     }

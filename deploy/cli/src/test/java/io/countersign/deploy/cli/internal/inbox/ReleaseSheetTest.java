@@ -146,6 +146,46 @@ class ReleaseSheetTest {
   }
 
   @Test
+  void theShortFormLeadsWithTheVerdictAndCountsWhatMatches() throws Exception {
+    var release = (ReleaseBatches) select(offer(twoBatches()).get(0));
+
+    assertThat(
+            release
+                .read(new DocumentCheck(dist.toString(), false, true))
+                .shortForm()
+                .orElseThrow()
+                .lines())
+        .hasSizeLessThan(10)
+        .allMatch(line -> line.length() <= 80)
+        .element(1)
+        .asString()
+        .startsWith("All 2 files match your copies, by name");
+    assertThat(
+            release
+                .read(new DocumentCheck("", false, true))
+                .shortForm()
+                .orElseThrow()
+                .lines()
+                .get(1))
+        .startsWith("NOT COMPARED: 2 of 2 files");
+    assertThat(release.read(new DocumentCheck("", false)).shortForm()).isEmpty();
+  }
+
+  @Test
+  void offersAReleaseOnceAndNeverChoosesUnasked() throws Exception {
+    List<SignedRequest> parts = offer(twoBatches());
+    Map<String, String> waiting = InboxListing.fetch(ada, false, Listener.SILENT).choices();
+
+    assertThat(ApproveCommand.choose(waiting, question -> " 1")).isEqualTo(id(parts.get(0)));
+    for (String answer : List.of("", "2", "yes")) {
+      assertThatThrownBy(() -> ApproveCommand.choose(waiting, question -> answer))
+          .hasMessageContaining("nothing is signed");
+    }
+    assertThat(run("approve", "--yes")).isEqualTo(1);
+    assertThat(server.posted).isEmpty();
+  }
+
+  @Test
   void namesTheKeyOfEachOutcome() throws Exception {
     ReleaseDecision decision =
         prepare(offer(twoBatches()).get(0)).submit(Duration.ofHours(1), "", line -> {});
