@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.event;
 
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.Configuration;
@@ -14,6 +15,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.key.SigningModes;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
+import io.countersign.protocol.evidence.internal.quorum.Comparison;
 import io.countersign.protocol.evidence.internal.request.CardRequests;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
@@ -49,7 +51,11 @@ public final class ResolvedRequest {
   private volatile @Nullable Mandate mandate;
   private volatile @Nullable Configuration proposed;
   private volatile @Nullable List<OwnerConsent> consents;
+  private volatile @Nullable Demand demand;
   private volatile boolean allowedByRevision;
+
+  /** A cached comparison with the limits that it follows from. */
+  private record Demand(AccessPolicy.Limits limits, Comparison comparison) {}
 
   /** A cached header with the arguments that it was derived from. */
   private record Known(
@@ -339,6 +345,21 @@ public final class ResolvedRequest {
       mandate = read;
     }
     return read;
+  }
+
+  /**
+   * Returns the statement that an approval must make to count. It is cached, because a batch's
+   * follows from all entries, and is needed for each of them.
+   */
+  public Comparison comparison(Ring ring) {
+    Ring now = ring.snapshot();
+    AccessPolicy.Limits limits = now.policy().limits(request().key());
+    Demand last = demand;
+    if (last == null || !last.limits().equals(limits)) {
+      last = new Demand(limits, Comparison.of(now, request, content));
+      demand = last;
+    }
+    return last.comparison();
   }
 
   public SignedRequest signed() {

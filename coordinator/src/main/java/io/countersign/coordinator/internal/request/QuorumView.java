@@ -199,7 +199,7 @@ public final class QuorumView {
   Comparison comparison() {
     Comparison known = comparison;
     if (known == null) {
-      known = Comparison.of(ring, stored.resolved().signed(), stored.resolved().content());
+      known = stored.resolved().comparison(ring);
       comparison = known;
     }
     return known;

@@ -7,9 +7,14 @@ import io.countersign.coordinator.MandateSamples;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.Rings;
 import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.event.ResolvedRequest;
 import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.testing.TestLimits;
+import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Duration;
@@ -151,5 +156,20 @@ class MandatesTest {
     parent.feed(new RequestInput.Cancelled());
     use.feed(new RequestInput.MandateSeen(parent.stored));
     assertThat(use.view().reason()).startsWith("the grant has ended: its requester cancelled it");
+  }
+
+  @Test
+  void theComparisonOfABatchIsWorkedOutOnceForEachSetOfLimits() {
+    Mandate batch = samples.batch(2);
+    Ring ring = RING.freshRing();
+    ResolvedRequest resolved =
+        ResolvedRequest.of(batch.parent(), Optional.of(batch.content()), ring);
+    assertThat(resolved.comparison(ring).needed()).isEqualTo(Seen.NOTHING);
+
+    TestLimits.limit(new TestPeople(RING), ring, "format=raw compare=always");
+
+    var demanded = resolved.comparison(ring);
+    assertThat(demanded.needed()).isEqualTo(Seen.MATCHED);
+    assertThat(resolved.comparison(ring)).isSameAs(demanded);
   }
 }
