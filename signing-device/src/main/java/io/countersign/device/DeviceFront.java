@@ -18,6 +18,7 @@ import io.countersign.protocol.internal.node.ContentReceiver;
 import io.countersign.protocol.internal.node.InboundBudget;
 import io.countersign.protocol.internal.node.NodeEndpoint;
 import io.countersign.protocol.internal.pause.PauseMessage;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.EnvelopeOpener;
@@ -30,6 +31,7 @@ import io.countersign.protocol.wire.WireException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumSet;
+import java.util.IdentityHashMap;
 import java.util.Optional;
 import java.util.Set;
 
@@ -79,6 +81,13 @@ final class DeviceFront {
   private final SenderQuota places;
   private final ContentReceiver largeContent;
   private final BatchListReceiver lists = new BatchListReceiver();
+
+  /**
+   * The number of waiting messages that share each copy of a list. The first takes the list's bytes
+   * from the quota, and the last frees them.
+   */
+  private final IdentityHashMap<Octets, Integer> sharers = new IdentityHashMap<>();
+
   private final HopRelay relay;
   private int withCore;
   private boolean recordWithCore;
@@ -235,17 +244,18 @@ final class DeviceFront {
     }
   }
 
-  /** A queued entry keeps its list in memory, so a list that is added counts as if it was sent. */
   private void complete(String from, DeviceProtocol message, long bytes, Instant now) {
     lists
         .completed(from, message)
         .ifPresentOrElse(
-            whole -> forward(from, whole, bytes + listBytes(whole) - listBytes(message), now),
+            whole -> forward(from, whole, bytes - list(message).length(), now),
             () -> send(from, refused(message, BatchListReceiver.lacking(setup.name()))));
   }
 
-  private static int listBytes(DeviceProtocol message) {
-    return message instanceof DeviceProtocol.PrepareUse entry ? entry.use().content().length() : 0;
+  private static Octets list(DeviceProtocol message) {
+    return message instanceof DeviceProtocol.PrepareUse entry
+        ? entry.use().content()
+        : Octets.EMPTY;
   }
 
   /** Counts a failure towards lock-out. The sender must have been authenticated by its key. */
@@ -291,6 +301,7 @@ final class DeviceFront {
     }
   }
 
+  /** Queues a message, whose size is given without the list of its batch. */
   private void forward(String from, DeviceProtocol message, long bytes, Instant now) {
     Optional<Refusal> lockedOut =
         message instanceof DeviceProtocol.Probe
@@ -306,12 +317,15 @@ final class DeviceFront {
             || message instanceof DeviceProtocol.Revoke
             || DeviceProtocol.enclosed(message, PauseMessage.class).isPresent();
     int messages = limits.messagesInWork() + (stops ? KEPT_FOR_STOPS : 0);
-    Optional<String> full = places.reasonIfFull(from, bytes, messages, limits.octetsInWork());
+    Octets list = list(message);
+    long added = bytes + (sharers.containsKey(list) ? 0 : list.length());
+    Optional<String> full = places.reasonIfFull(from, added, messages, limits.octetsInWork());
     if (full.isPresent()) {
       send(from, busy(message, full.get()));
       return;
     }
-    places.take(from, bytes);
+    places.take(from, added);
+    sharers.merge(list, 1, Integer::sum);
     CoreMessage.Asked asked = new CoreMessage.Asked(from, message, now, bytes);
     // The label on the wire stays, because a message server does not log probes.
     waiting.add(from, stops ? Urgency.PROBE : Urgency.of(message), asked);
@@ -326,7 +340,12 @@ final class DeviceFront {
         return;
       }
       withCore++;
-      core.tell(next.get());
+      CoreMessage.Asked asked = next.get();
+      Octets list = list(asked.message());
+      boolean last =
+          sharers.computeIfPresent(list, (same, count) -> count > 1 ? count - 1 : null) == null;
+      long freed = asked.bytes() + (last ? list.length() : 0);
+      core.tell(new CoreMessage.Asked(asked.from(), asked.message(), asked.now(), freed));
     }
   }
 

@@ -172,6 +172,31 @@ class SeveralSendersTest {
   }
 
   @Test
+  void waitingEntriesCountTheirSharedListOnce() throws Exception {
+    GatedLogStore store = new GatedLogStore();
+    store.open();
+    TestProbe<CoreMessage> core = KIT.createTestProbe();
+    try (DeviceLog log = store.newLog(1, clock)) {
+      ActorRef<DeviceFront.Message> front = front(log, core, KIT.createTestProbe());
+      EnvelopeSealer hers = sealer(ALICE);
+      Octets list = Octets.of(new byte[1 << 20]);
+      for (int slot = 0; slot < 64; slot++) {
+        front.tell(
+            new DeviceFront.FromNet(
+                hers.seal("device-1", entry(slot == 0 ? list : Octets.EMPTY, slot))));
+      }
+
+      long freed = 0;
+      for (int slot = 0; slot < 64; slot++) {
+        CoreMessage.Asked asked = core.expectMessageClass(CoreMessage.Asked.class);
+        freed += asked.bytes();
+        front.tell(new DeviceFront.Taken(ALICE, asked.bytes()));
+      }
+      assertThat(freed / list.length()).isEqualTo(DeviceFront.CORE_MAILBOX_MAX + 1);
+    }
+  }
+
+  @Test
   void aVetoAndARevocationEnterAFullQueueAndOvertakeIt() throws Exception {
     GatedLogStore store = new GatedLogStore();
     store.open();
