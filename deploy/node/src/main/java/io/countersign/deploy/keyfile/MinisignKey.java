@@ -65,6 +65,9 @@ final class MinisignKey {
    *     {@link KeyPassphrase#open}
    */
   static ImportedKey read(byte[] file, Optional<Path> passphrase) throws IOException {
+    if (!isIn(file)) {
+      ForeignKeys.refuse(file);
+    }
     byte[] key = decoded(file);
     try {
       if (key.length == PUBLIC_FILE_BYTES) {

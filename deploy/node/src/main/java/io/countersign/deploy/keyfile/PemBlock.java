@@ -50,15 +50,11 @@ final class PemBlock {
       other = label;
       begin = indexOf(file, BEGIN, end);
     }
-    if (other.isEmpty() && indexOf(file, ascii("PuTTY-User-Key-File"), 0) == 0) {
-      throw new CheckFailed(
-          "import:form",
-          "it is a key of PuTTY: convert it with 'puttygen KEY -O private-openssh-new -o NEW'");
-    }
     if (other.isEmpty() && indexOf(file, ascii("ssh-"), 0) == 0) {
       throw new CheckFailed("import:type", "it is a public key: give the file without .pub");
     }
     if (other.isEmpty()) {
+      ForeignKeys.refuse(file);
       throw damaged();
     }
     throw new CheckFailed(

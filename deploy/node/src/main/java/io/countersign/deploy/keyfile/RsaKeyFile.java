@@ -114,7 +114,7 @@ public final class RsaKeyFile {
 
   private static byte[] content(Path file) throws IOException {
     try {
-      return SecretFile.readText(file);
+      return ForeignKeys.unwrapped(SecretFile.readText(file));
     } catch (IOException e) {
       if (String.valueOf(e.getMessage()).startsWith(file + " is too long")) {
         throw new IOException(

@@ -20,7 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeAll;
@@ -158,5 +160,52 @@ class Ed25519KeyFileTest {
     refused("another", "import:passphrase");
     assertThat(run("openssl genpkey -algorithm x25519 -out key")).isEmpty();
     refused("", "import:type");
+  }
+
+  @Test
+  void readsAKeyInOneMoreLayerOfBase64() throws Exception {
+    byte[] pkcs8 = HexFormat.of().parseHex("302e020100300506032b657004220420" + "17".repeat(32));
+    String pem =
+        "-----BEGIN PRIVATE KEY-----\n%s\n-----END PRIVATE KEY-----\n"
+            .formatted(Base64.getEncoder().encodeToString(pkcs8));
+    for (byte[] key :
+        List.of(
+            (COMMENT + PLAIN + "\n").getBytes(StandardCharsets.UTF_8),
+            pkcs8,
+            pem.getBytes(StandardCharsets.UTF_8))) {
+      Path plain = Files.write(folder.resolve("plain"), key);
+      Path wrapped = Files.write(folder.resolve("wrapped"), Base64.getMimeEncoder().encode(key));
+      assertThat(RsaKeyFile.read(wrapped, Optional.empty()))
+          .usingRecursiveComparison()
+          .isEqualTo(RsaKeyFile.read(plain, Optional.empty()));
+    }
+  }
+
+  @Test
+  void namesTheFormsOfOtherTools() throws Exception {
+    Map<String, String> forms =
+        Map.of(
+            "Java keystore",
+            "\376\355\376\355\0\0\0\2",
+            "PVK",
+            "\036\361\265\260\0\0\0\0",
+            "key blob",
+            "\7\2\0\0\0$\0\0RSA2",
+            "signify",
+            COMMENT + "RWRCS" + "A".repeat(134) + "=\n",
+            "signature of minisign",
+            COMMENT + "RUQ=\ntrusted comment: a\n",
+            "gpg-agent",
+            "Key: (protected-private-key (rsa",
+            "JSON Web Key",
+            "{\"kty\": \"OKP\"}",
+            "bare key",
+            "ab".repeat(32) + "\n");
+    for (var form : forms.entrySet()) {
+      Path file =
+          Files.writeString(folder.resolve("other"), form.getValue(), StandardCharsets.ISO_8859_1);
+      assertThatThrownBy(() -> RsaKeyFile.read(file, Optional.empty()))
+          .hasMessageContaining(form.getKey());
+    }
   }
 }
