@@ -14,6 +14,12 @@ final class OtherKeyForms {
   private static final List<Form> FORMS =
       List.of(
           new Form(
+              "^(?:dW50cnVzdGVkIGNvbW1lbnQ6|LS0tLS1CRUdJTi)",
+              "is a key in one more layer of base64, as Tauri writes: decode it with 'base64 -d'"),
+          new Form(
+              "^(?:\\xfe\\xed\\xfe\\xed|\\xce{4})",
+              "is a Java keystore: give what 'keytool -exportcert -rfc' writes"),
+          new Form(
               "^SQLite format 3",
               "is a database, such as that of keyboxd: give what 'gpg --export' writes"),
           new Form(

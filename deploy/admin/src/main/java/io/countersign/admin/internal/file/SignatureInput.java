@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.function.IntPredicate;
 import java.util.regex.Pattern;
 
@@ -40,7 +41,78 @@ public final class SignatureInput {
       Pattern.compile(
           "\"(?:signatures?|base64Signature)\"\\s*+:|/xmldsig#|pkcs7-(?:signature|mime)");
 
+  /** Kinds of file that can enclose a signature which no format reads, by how they begin. */
+  private static final Map<String, String> ENCLOSING =
+      Map.of(
+          "%PDF-",
+          "a PDF document",
+          "\\xd0\\xcf\\x11\\xe0",
+          "an MSI or Office file",
+          "MSCF",
+          "a cabinet file",
+          "[\\xce\\xcf]\\xfa\\xed\\xfe",
+          "a Mach-O program",
+          "xar!",
+          "a macOS package");
+
   private SignatureInput() {}
+
+  /**
+   * Names the form of a file that no format recognizes, before a caller says that it is unsigned.
+   *
+   * @throws AdminException if another tool may find a signature in it
+   */
+  public static void refuseOtherForms(Path file) throws IOException {
+    if (!Files.isRegularFile(file)) {
+      return;
+    }
+    String text = latin1(head(file));
+    if (OPENPGP_MESSAGE.matcher(text).lookingAt()) {
+      throw unsupported(file, "is an OpenPGP message", "verify it with gpg");
+    }
+    for (var form : ENCLOSING.entrySet()) {
+      if (Pattern.compile(form.getKey()).matcher(text).lookingAt()) {
+        throw unsupported(
+            file,
+            "is " + form.getValue(),
+            "check a signature inside it with the tool that made it, or give a detached signature");
+      }
+    }
+    if (text.indexOf(0) < 0) {
+      refuseOtherText(file, text);
+    }
+  }
+
+  private static void refuseOtherText(Path file, String text) {
+    if (text.contains("-----BEGIN PGP MESSAGE")) {
+      throw unsupported(file, "is an OpenPGP message", "verify it with gpg");
+    }
+    // These are "untrusted comment:" and "-----BEGIN" in base64.
+    if (text.startsWith("dW50cnVzdGVkIGNvbW1lbnQ6") || text.startsWith("LS0tLS1CRUdJTi")) {
+      throw unsupported(
+          file, "has one more layer of base64, as Tauri writes", "decode it with 'base64 -d'");
+    }
+    if (text.contains("# SIG # Begin signature block")) {
+      throw unsupported(
+          file, "is a signed PowerShell script", "verify it with Get-AuthenticodeSignature");
+    }
+    if (CONTAINER.matcher(text).find()) {
+      throw unsupported(
+          file,
+          "has a signature inside JSON, XML or S/MIME",
+          "verify it with the tool that made it");
+    }
+  }
+
+  private static byte[] head(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(DocumentSource.filePath(file.toString()))) {
+      return in.readNBytes(MAX_BYTES);
+    }
+  }
+
+  private static String latin1(byte[] bytes) throws IOException {
+    return new String(TextFile.toUtf8(bytes), StandardCharsets.ISO_8859_1);
+  }
 
   /**
    * Reads and decodes a signature. A binary file is returned whatever its length.
@@ -50,16 +122,13 @@ public final class SignatureInput {
    *     is no signature at all
    */
   public static Octets read(Path file, IntPredicate isLength) throws IOException {
-    byte[] raw;
-    try (InputStream in = Files.newInputStream(DocumentSource.filePath(file.toString()))) {
-      raw = in.readNBytes(MAX_BYTES);
-    }
+    byte[] raw = head(file);
     if (raw.length == 0) {
       throw refused(file, "is empty");
     }
     // Raw bytes may begin like a byte-order mark by chance, so they are decoded only if all is
     // text.
-    String text = new String(TextFile.toUtf8(raw), StandardCharsets.ISO_8859_1);
+    String text = latin1(raw);
     byte[] bytes = TEXT.matcher(text).matches() ? decoded(file, text) : unended(raw, isLength);
     if (HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, 20)).contains(CMS)) {
       throw unsupported(file, "is a CMS signature", "give it as a regular file, in DER or PEM");
@@ -81,20 +150,12 @@ public final class SignatureInput {
   }
 
   private static byte[] decoded(Path file, String text) {
-    if (text.contains("-----BEGIN PGP MESSAGE")) {
-      throw unsupported(file, "is an OpenPGP message", "verify it with gpg");
-    }
+    refuseOtherText(file, text);
     if (text.contains("-----BEGIN ")) {
       throw unsupported(
           file,
           "has an armored block, and is not a plain RSA signature",
           "give a regular file that begins with an OpenPGP, SSH or CMS signature");
-    }
-    if (CONTAINER.matcher(text).find()) {
-      throw unsupported(
-          file,
-          "has a signature inside JSON, XML or S/MIME",
-          "verify it with the tool that made it");
     }
     String digits = LABEL.matcher(text).replaceFirst("").replaceAll("[\\s:]", "");
     try {

@@ -62,6 +62,9 @@ public record SuspectFile(
       found = List.of();
     }
     if (found.isEmpty()) {
+      if (format.isEmpty()) {
+        SignatureInput.refuseOtherForms(path);
+      }
       throw new AdminException(
           Reason.LOCAL,
           "%s holds no signature in a format of 'sign': give its signature file, or search for the file itself with --text %s"

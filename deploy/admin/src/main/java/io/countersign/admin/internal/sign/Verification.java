@@ -234,6 +234,7 @@ public final class Verification {
       }
     }
     if (alone) {
+      SignatureInput.refuseOtherForms(Path.of(file));
       throw new AdminException(
           Reason.LOCAL,
           file + " holds no signature of its own in a known format: give FILE, then SIGNATURE");
