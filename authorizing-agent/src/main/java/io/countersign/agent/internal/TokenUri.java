@@ -78,8 +78,8 @@ public record TokenUri(Path library, Map<String, String> attributes) {
     String name = pair[0].toLowerCase(Locale.ROOT);
     if (name.startsWith("pin-")) {
       throw new CardException(
-          "a PKCS#11 URI must not give the PIN: remove pin-value or pin-source, and type the PIN"
-              + " or use --pin-file");
+          "a PKCS#11 URI must not give the PIN: remove pin-value or pin-source. The command's"
+              + " --help says how to give the PIN");
     }
     if (pair.length < 2 || !KNOWN.contains(name)) {
       throw new CardException(

@@ -20,6 +20,9 @@ import picocli.CommandLine;
 
 /** The size of the command tree, and the spellings of earlier releases. */
 class CommandTreeTest {
+  /** The joint between two parts of a string literal. */
+  private static final Pattern JOINT = Pattern.compile("\"\\s++\\+ \"");
+
   @Test
   void listsAreShort() {
     CommandPage root = new CommandPage(CountersignCommand.commandLine().getCommandSpec());
@@ -73,6 +76,46 @@ class CommandTreeTest {
   void messagesAndTheManualNameOnlyCurrentCommands() throws IOException {
     CommandLine root = CountersignCommand.commandLine();
     Pattern mention = Pattern.compile("(?m)(?:['`]|: |^ *)countersign ([a-z][a-z0-9 -]*)");
+    Set<String> named = mentions(mention, "java|js|md|yml");
+
+    assertThat(named)
+        .contains("member revoke")
+        .filteredOn(line -> !isCurrent(root, List.of(line.split(" +", -1))))
+        .isEmpty();
+  }
+
+  @Test
+  void commandsInMessagesHaveTheOptionsThatTheyAreGiven() throws IOException {
+    CommandLine root = CountersignCommand.commandLine();
+    Pattern mention = Pattern.compile("(?:countersign | '(?!countersign))([a-z][^'`\"\\n;(|]*+)");
+
+    assertThat(mentions(mention, "java|js"))
+        .contains("ring renew --all")
+        .filteredOn(line -> !hasItsOptions(root, line))
+        .isEmpty();
+    assertThat(hasItsOptions(root, "node protect %s --pin-file FILE")).isFalse();
+  }
+
+  /** Values are not parsed, because messages have placeholders for them. */
+  private static boolean hasItsOptions(CommandLine root, String line) {
+    String typed = line.split("[,.&] | -- ", -1)[0];
+    CommandLine command = root;
+    for (String word : typed.split(" +", -1)) {
+      if (!command.getSubcommands().containsKey(word)) {
+        break;
+      }
+      command = command.getSubcommands().get(word);
+    }
+    Set<String> options = new TreeSet<>(command.getCommandSpec().optionsMap().keySet());
+    options.addAll(command.getCommandSpec().negatedOptionsMap().keySet());
+    return command.equals(root)
+        || Pattern.compile(" (--?[a-z][a-z0-9-]*)")
+            .matcher(typed)
+            .results()
+            .allMatch(option -> options.contains(option.group(1)));
+  }
+
+  private static Set<String> mentions(Pattern mention, String extensions) throws IOException {
     Set<String> named = new TreeSet<>();
     for (String place :
         List.of(
@@ -88,19 +131,16 @@ class CommandTreeTest {
             "../authorizing-agent/src/main")) {
       try (Stream<Path> files = Files.walk(Path.of(place))) {
         for (Path file :
-            files.filter(path -> path.toString().matches(".*\\.(java|js|md|yml)")).toList()) {
+            files.filter(path -> path.toString().matches(".*\\.(" + extensions + ")")).toList()) {
           mention
-              .matcher(Files.readString(file))
+              .matcher(JOINT.matcher(Files.readString(file)).replaceAll(""))
               .results()
               .forEach(found -> named.add(found.group(1).strip()));
         }
       }
     }
 
-    assertThat(named)
-        .contains("member revoke")
-        .filteredOn(line -> !isCurrent(root, List.of(line.split(" +", -1))))
-        .isEmpty();
+    return named;
   }
 
   private static boolean isCurrent(CommandLine root, List<String> words) {

@@ -113,7 +113,7 @@ final class LabelCommands {
 
     @Override
     ExitCode run(OperatorClient service) throws IOException, InterruptedException {
-      OutputFile file = OutputFile.of(out, OutputFile.Existing.forced(false), List.of());
+      OutputFile file = OutputFile.of(out, OutputFile.Existing.KEEP, List.of());
       String recipient =
           to == null ? "" : Octets.of(PublicKeyFile.readRecipient(to).getEncoded()).sha256().hex();
       Calls.Exported key =

@@ -103,7 +103,7 @@ final class LinkCommands {
       if (broadcast == to.isPresent()) {
         throw new CommandFailure(ExitCode.LOCAL, "give either --to or --broadcast");
       }
-      OutputFile file = OutputFile.of(out, OutputFile.Existing.forced(false), List.of());
+      OutputFile file = OutputFile.of(out, OutputFile.Existing.KEEP, List.of());
       ReleaseActs.Sealed sealed =
           to.isPresent()
               ? Publisher.deliver(service, product, to.get())
