@@ -70,6 +70,7 @@ function factsOf(claims) {
     [ref.startsWith('refs/heads/') ? 'Branch' : kind]: ref.replace(/^refs\/(heads|tags)\//, ''),
     Commit: first('sha', 'build_commit'),
     Workflow: first('workflow_ref', 'ci_config_ref_uri'),
+    'Reusable workflow': first('job_workflow_ref') === first('workflow_ref') ? '' : first('job_workflow_ref'),
     Event: first('event_name', 'pipeline_source'),
     Run: first('pipeline_slug') ? first('build_number') : first('run_id', 'pipeline_id', 'oidc.circleci.com/pipeline-id', 'pipelineUuid'),
     Actor: first('actor', 'user_login'),

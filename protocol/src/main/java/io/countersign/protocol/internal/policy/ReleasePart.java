@@ -9,7 +9,9 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -116,7 +118,10 @@ public record ReleasePart(String release, int position, int count, String after)
   }
 
   private static List<Object> origin(SignedRequest batch) {
-    return List.of(batch.request().requester(), batch.request().note(), JobFacts.facts(batch));
+    // Any job of the run may finish a release that another began.
+    Map<String, String> run = new HashMap<>(JobFacts.facts(batch));
+    run.remove(JobFacts.REUSABLE_WORKFLOW);
+    return List.of(batch.request().requester(), batch.request().note(), run);
   }
 
   private static void check(boolean holds, String detail) {

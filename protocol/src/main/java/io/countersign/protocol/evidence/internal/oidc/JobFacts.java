@@ -8,6 +8,9 @@ import java.util.stream.Collectors;
 
 /** Reads and describes the CI job behind a request. */
 public final class JobFacts {
+  /** The label of a fact in which the jobs of one run can differ. */
+  public static final String REUSABLE_WORKFLOW = "reusable-workflow";
+
   private JobFacts() {}
 
   /** Reads any request, and verifies nothing. */

@@ -223,6 +223,8 @@ public final class TokenClaims {
         ref.replaceFirst("^refs/(heads|tags)/", ""));
     facts.put("commit", first("sha", "build_commit"));
     facts.put("workflow", first("workflow_ref", "ci_config_ref_uri"));
+    String called = text("job_workflow_ref");
+    facts.put(JobFacts.REUSABLE_WORKFLOW, called.equals(text("workflow_ref")) ? "" : called);
     facts.put("event", first("event_name", "pipeline_source"));
     facts.put("run", run());
     facts.put("actor", first("actor", "user_login"));

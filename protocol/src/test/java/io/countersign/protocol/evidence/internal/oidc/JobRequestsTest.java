@@ -392,4 +392,16 @@ class JobRequestsTest {
     var unproven = new MockIssuer.Job(JobCredential.decode(Octets.of(changed)), job.key());
     refused(unproven.request(DOCUMENT, now).jws(), "oidc:signature");
   }
+
+  @Test
+  void showsAReusableWorkflowOnlyIfOneWasCalled() throws Exception {
+    for (String called : List.of("own.yml", "shared.yml")) {
+      MockIssuer.Job job =
+          ISSUER.job(ring, now, Map.of("workflow_ref", "own.yml", "job_workflow_ref", called));
+      Map<String, String> facts = JobFacts.facts(job.request(DOCUMENT, now));
+      assertThat(facts).containsEntry("workflow", "own.yml");
+      assertThat(facts.get("reusable-workflow"))
+          .isEqualTo(called.equals("own.yml") ? null : called);
+    }
+  }
 }
