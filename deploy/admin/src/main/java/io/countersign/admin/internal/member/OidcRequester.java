@@ -80,10 +80,22 @@ public record OidcRequester(
                     + (Feature.SAFE_DEFAULTS.in(updater.ring().formatVersion())
                         ? ""
                         : " Clients and nodes of release 0.3.0 refuse them."))
-            : List.of(),
+            : unboundWarning(issuer),
         "requester %s accepts tokens with the audience %s%s"
             .formatted(
                 name, JobCredential.audience(genesis), binds ? ":HASH-OF-THE-JOB'S-KEY" : ""));
+  }
+
+  /**
+   * Warns of unbound tokens of GitHub Enterprise Server and GHE.com. They are not bound by default,
+   * because jobs that use a token file would fail.
+   */
+  static List<String> unboundWarning(String issuer) {
+    return issuer.matches(
+            "https://([^/]+/_services/token|token\\.actions\\.[^/]+\\.ghe\\.com)(/.*)?")
+        ? List.of(
+            "A stolen token of this issuer can ask. Add --oidc-bind-key, unless its jobs read their tokens from a file.")
+        : List.of();
   }
 
   private Map<String, String> issuerKeys() throws IOException, InterruptedException {

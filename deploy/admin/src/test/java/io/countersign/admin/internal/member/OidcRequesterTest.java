@@ -81,4 +81,11 @@ class OidcRequesterTest {
                 Map.of("project_id", "12", "ref", "v*")))
         .allMatch(OidcRequester::namesOwner);
   }
+
+  @Test
+  void warnsOfUnboundTokensOfGitHubEnterprise() {
+    assertThat(OidcRequester.unboundWarning("https://git.example.org/_services/token")).hasSize(1);
+    assertThat(OidcRequester.unboundWarning("https://token.actions.acme.ghe.com")).hasSize(1);
+    assertThat(OidcRequester.unboundWarning("https://gitlab.com")).isEmpty();
+  }
 }
