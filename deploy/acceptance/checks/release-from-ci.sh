@@ -50,6 +50,7 @@ make_release() {
   tar -czf "$built/$odd_file" code.pem
   jar -cf "$built/app.jar" release.txt
   cp "$root/deploy/admin/src/test/resources/io/countersign/client/internal/formats/app.exe" "$built"
+  chmod +x "$built/app.exe"
   jq -n --arg sha256 "$(sha256sum <"$built/app.tar.gz" | cut -c1-64)" '{_type: "https://in-toto.io/Statement/v1",
     subject: [{name: "app.tar.gz", digest: {$sha256}}], predicateType: "https://slsa.dev/provenance/v1", predicate: {}}' >"$built/app.intoto"
 }
@@ -116,6 +117,7 @@ approve_indexes() {
 }
 check_release() {
   follow Check
+  must test -x signed/app.exe
   must jarsigner -verify -strict -keystore roots.p12 -storepass changeit signed/app.jar
   must gpgv --keyring ./packages.gpg "signed/$odd_file.asc" "$work/built/$odd_file"
   for name in SHA256SUMS repodata/repomd.xml; do must gpgv --keyring ./packages.gpg signed/$name{.asc,}; done

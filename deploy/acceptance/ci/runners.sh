@@ -14,13 +14,16 @@ on_runner() (
     tee -a "$work/jobs.log"
 )
 
+# stand_in ACTION: maps the commit that the Action pins to the directory that stands in for it.
+stand_in() { echo "$(grep -oE "actions/$1@[0-9a-f]{40}" "$project/.github/actions/countersign/action.yml")=$ci/$1"; }
+
 # github JOB [SED_SCRIPT]: the script edits the workflow for this run. 'needs' is dropped, because act would repeat the earlier jobs.
 github() {
   sed -e '/^ *needs:/d' -e "${2:-}" "$project/.github/workflows/release.yml" >"$work/release.yml"
   jq -n --arg ref "refs/tags/$tag" '{$ref}' >"$work/event.json"
   on_runner ACT_DISABLE_VERSION_CHECK=1 "$runners/act" push --job "$1" --workflows "$work/release.yml" --eventpath "$work/event.json" \
     --platform ubuntu-latest=-self-hosted --action-offline-mode --no-cache-server --container-daemon-socket - --secret GITHUB_TOKEN=unused-secret \
-    --local-repository "actions/upload-artifact@v5=$ci/upload-artifact" --local-repository "actions/download-artifact@v5=$ci/download-artifact" \
+    --local-repository "$(stand_in upload-artifact)" --local-repository "$(stand_in download-artifact)" \
     --env "ARTIFACTS=$work/artifacts" --env GITHUB_REPOSITORY=acme/app \
     --env "ACTIONS_ID_TOKEN_REQUEST_URL=$github_issuer/token?v=1" --env ACTIONS_ID_TOKEN_REQUEST_TOKEN=mock
 }

@@ -35,7 +35,7 @@ runs:
   using: composite
   steps:
     - if: inputs.step == 'collect'
-      uses: actions/download-artifact@v5
+      uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
       with:
         name: ${{ inputs.artifact }}
         # In the workspace it could replace sign.sh, the list or the connection file.
@@ -56,7 +56,7 @@ runs:
         SIGN_WAIT: ${{ inputs.wait }}
         SIGN_REQUIRE: ${{ inputs.require }}
     - if: inputs.step == 'ask'
-      uses: actions/upload-artifact@v5
+      uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
       with:
         name: ${{ inputs.artifact }}
         path: ${{ steps.sign.outputs.staged }}

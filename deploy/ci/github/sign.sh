@@ -23,8 +23,9 @@ install_client() {
 countersign() { sh "$scratch"/countersign-client-*/bin/countersign "$@"; }
 
 # summarize TITLE [FILTER]: appends to the job's summary. Markdown is not parsed in one line of HTML.
+# The detail may have a line for each file, and GitHub drops a summary of over 1 MiB.
 summarize() {
-  jq -r --arg title "$1" '["<h3>\($title)</h3>", @html "<p>\(.detail // .error)</p>", '"${2:-empty}"'] | add | gsub("[\r\n]"; " ") + "\n"' \
+  jq -r --arg title "$1" '["<h3>\($title)</h3>", @html "<p>\(.detail // .error | if length > 4000 then .[:4000] + "... The log has the rest." else . end)</p>", '"${2:-empty}"'] | add | gsub("[\r\n]"; " ") + "\n"' \
     "$result" >>"$GITHUB_STEP_SUMMARY"
 }
 
@@ -34,33 +35,52 @@ summarize_pending() {
     @html "<pre>countersign approve \(.id) --document \(.from | @sh)</pre>"'
 }
 
-relative() { realpath --canonicalize-missing --no-symlinks --relative-to=. -- "$1"; }
+# Repeats the client's warnings in the summary, because few people read the log of a job that passed.
+summarize_warnings() {
+  grep '^warning: ' "$log" >"$scratch/warnings" || return 0
+  jq -Rnr '[inputs] | unique | "<h3>Warnings: \(length)</h3>" + (.[:20] | map(@html "<p>\(.[:1000])</p>") | add | gsub("\r"; " ")) + "\n"' \
+    "$scratch/warnings" >>"$GITHUB_STEP_SUMMARY"
+  echo "::warning title=Countersign::The release has warnings: read the job's summary."
+}
+
+# each COMMAND...: runs it with the NUL-terminated paths of standard input, in as few calls as the system allows.
+each() { xargs --null --no-run-if-empty "$@"; }
+# paths FILTER: prints those paths of the result, relative to the workspace and NUL-terminated.
+paths() { jq -j "[$1]"' | unique[] + "\u0000"' "$result" | each realpath --zero --canonicalize-missing --no-symlinks --relative-to=. --; }
 
 # Copies the listed files, the pending state and the ids of earlier rounds. The rest of the workspace may hold secrets.
 stage_artifact() {
-  local path paths
-  mapfile -d '' paths < <(jq -j '[.files[].file, .pending] | unique[] + "\u0000"' "$result")
-  mkdir "$scratch/staged"
-  for path in "${paths[@]}" "$(jq -r .evidence "$result")"/*.release; do
+  local path listed
+  paths '.files[].file, .pending' >"$scratch/listed"
+  mapfile -d '' listed <"$scratch/listed"
+  for path in "${listed[@]}" "$(paths .evidence | tr -d '\0')"/*.release; do
     [ -e "$path" ] || continue
-    path=$(relative "$path")
     [[ $path != ../* ]] || fail "$path is outside the workspace, so no artifact can carry it: change $SIGN_LIST"
-    cp --recursive --dereference --parents -- "$path" "$scratch/staged"
-  done
+    printf '%s\0' "$path" >&3
+  done 3>"$scratch/carried"
+  mkdir "$scratch/staged"
+  each cp --recursive --dereference --parents --target-directory="$scratch/staged" -- <"$scratch/carried"
+  find "$scratch/staged" -type f -perm -u+x -printf '%P\0' >"$scratch/$executables"
+  [ ! -s "$scratch/$executables" ] || mv "$scratch/$executables" "$scratch/staged"
   echo "staged=$scratch/staged" >>"$GITHUB_OUTPUT"
 }
 
 # Adds the artifact's files to the workspace. The job that made them is not trusted, so none may replace a file.
 take_artifact() {
   local path
+  local -A modes=()
   mv "$RUNNER_TEMP/countersign-artifact" "$scratch/taken"
+  if [ -f "$scratch/taken/$executables" ]; then
+    while IFS= read -r -d '' path; do modes[./$path]=755; done <"$scratch/taken/$executables"
+    rm "$scratch/taken/$executables"
+  fi
   mapfile -d '' taken < <(find "$scratch/taken" -type f -printf '%P\0')
   for path in "${taken[@]}"; do
     [[ /$path != */.git/* ]] || fail "the artifact holds $path, which belongs to Git: check the job that asked" 6
     if [[ -e $path || -L $path ]]; then
       cmp -s "$scratch/taken/$path" "./$path" || fail "the artifact would replace $path: build into files that the repository lacks" 6
     else
-      install -D --mode=644 "$scratch/taken/$path" "./$path"
+      install -D --mode="${modes[./$path]:-644}" "$scratch/taken/$path" "./$path"
     fi
   done
 }
@@ -68,14 +88,12 @@ take_artifact() {
 # Fails if the artifact brought more than stage_artifact copies, since a later step might run or publish such a file.
 require_only_listed() {
   local path pending evidence
-  local -A listed=()
-  while IFS= read -r -d '' path; do
-    listed[$(relative "$path")]=1
-  done < <(jq -j '.files[].file + "\u0000"' "$result")
-  pending=$(relative "$(jq -r .pending "$result")")
-  evidence=$(relative "$(jq -r .evidence "$result")/.release")
+  local -A named=()
+  while IFS= read -r -d '' path; do named[$path]=1; done < <(paths '.files[].file')
+  pending=$(paths .pending | tr -d '\0')
+  evidence=$(paths '.evidence + "/.release"' | tr -d '\0')
   for path in "${taken[@]}"; do
-    [[ -n ${listed[$path]:-} || $path == "$pending"/* || $path == "${evidence%.release}"*.release ]] ||
+    [[ -n ${named[$path]:-} || $path == "$pending"/* || $path == "${evidence%.release}"*.release ]] ||
       fail "the artifact holds $path, which $SIGN_LIST does not name: check the job that asked" 6
   done
 }
@@ -86,14 +104,18 @@ verify() {
   while read -r demand; do
     [ -z "$demand" ] || demands+=("$demand")
   done <<<"$SIGN_REQUIRE"
-  countersign verify "--list=$SIGN_LIST" "--ring=$SIGN_CONNECTION" "${demands[@]/#/--require=}"
+  countersign verify "--list=$SIGN_LIST" "--ring=$SIGN_CONNECTION" "${demands[@]/#/--require=}" 2>&1 | tee -a "$log"
 }
 
 scratch=$(mktemp -d "$RUNNER_TEMP/countersign.XXXXXXXXXXXXXXXX")
 result=$scratch/result.json
+log=$scratch/client.log
+touch "$log"
+# An artifact loses file modes, so this file in it names the programs.
+executables=.countersign-executables
 # The runner would obey a workflow command in a file's name or an approver's comment.
 echo "::stop-commands::${scratch##*.}"
-trap 'echo "::${scratch##*.}::"' EXIT
+trap 'echo "::${scratch##*.}::"; summarize_warnings' EXIT
 
 case $SIGN_STEP in
   ask) wait=0 ;;
@@ -106,7 +128,7 @@ install_client
 
 status=0
 countersign sign "--list=$SIGN_LIST" "--connection=$SIGN_CONNECTION" ${SIGN_NOTE:+"--note=$SIGN_NOTE"} "--valid-for=$SIGN_VALID_FOR" \
-  "--wait=$wait" --format=json >"$result" || status=$?
+  "--wait=$wait" --format=json 2>&1 >"$result" | tee -a "$log" || status=$?
 if [[ $status != [045] ]]; then
   cat "$result"
   summarize 'Not signed'

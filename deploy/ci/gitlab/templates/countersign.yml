@@ -61,6 +61,7 @@ spec:
     SIGN_CLIENT_SHA256: $[[ inputs.client-sha256 ]]
     SIGN_LIST: $[[ inputs.list ]]
     SIGN_CONNECTION: $[[ inputs.connection ]]
+    SIGN_FROM: $[[ inputs.from ]]
     SIGN_NOTE: {value: '$[[ inputs.note ]]', expand: false}
     SIGN_VALID_FOR: $[[ inputs.valid-for ]]
     SIGN_WAIT: $[[ inputs.wait ]]
@@ -70,7 +71,11 @@ spec:
       # Checks the checkout, and installs the pinned client.
       fail() { printf 'countersign: %s\n' "$1" >&2; exit "${2:-1}"; }
       scratch=$(mktemp -d)
-      trap 'rm -rf "$scratch"' EXIT
+      set -o pipefail
+      # Repeats warnings in yellow at the log's end, where the job's page opens.
+      show_warnings() { awk '/^warning: / && !seen[$0]++ { print "\033[33m" $0 "\033[0m" }' "$scratch/log"; }
+      touch "$scratch/log"
+      trap 'show_warnings; rm -rf "$scratch"' EXIT
 
       # Artifacts are unpacked over the checkout, and over .git too. So the commit is hashed again into a new repository.
       committed() { git -C "$scratch/commit" "$@"; }
@@ -104,7 +109,8 @@ spec:
         (umask 077 && printenv SIGN_TOKEN >"$scratch/token")
         status=0
         countersign sign "--list=$SIGN_LIST" "--connection=$SIGN_CONNECTION" "--oidc-token-file=$scratch/token" \
-          ${SIGN_NOTE:+"--note=$SIGN_NOTE"} "--valid-for=$SIGN_VALID_FOR" "--wait=$1" --format=json >"$scratch/result.json" || status=$?
+          ${SIGN_NOTE:+"--note=$SIGN_NOTE"} "--valid-for=$SIGN_VALID_FOR" "--wait=$1" --format=json 2>&1 >"$scratch/result.json" |
+          tee -a "$scratch/log" || status=$?
         [[ $status == [045] ]] || { cat "$scratch/result.json"; exit "$status"; }
       }
   artifacts:
@@ -117,6 +123,12 @@ $[[ inputs.name ]]-ask:
   needs: $[[ inputs.needs ]]
   script:
     - sign 0
+    - |
+      # Warns before people approve, since the collecting job's artifact has the files and their signed copies.
+      size=$(du -sm --apparent-size -- "$SIGN_FROM" | cut -f1) || size=0
+      if [ "$CI_SERVER_HOST" = gitlab.com ]; then limit=1000; else limit=100; fi
+      [ $((2 * size)) -le "$limit" ] ||
+        echo "warning: with signed copies the artifact may have $((2 * size)) MB, and GitLab's default limit is $limit MB: have 'Maximum artifacts size' raised, or split the list" >>"$scratch/log"
     - |
       # Links the job's page to the consoles. Images with Java seldom have jq.
       links=$({ grep -oE '"https?://[^"\\]+/#/request/[0-9a-f]{64}"' "$scratch/result.json" || true; } |
@@ -147,7 +159,7 @@ $[[ inputs.name ]]-collect:
       while read -r demand; do
         [ -z "$demand" ] || demands+=("$demand")
       done <<<"$SIGN_REQUIRE"
-      countersign verify "--list=$SIGN_LIST" "--ring=$SIGN_CONNECTION" "${demands[@]/#/--require=}" || exit $?
+      countersign verify "--list=$SIGN_LIST" "--ring=$SIGN_CONNECTION" "${demands[@]/#/--require=}" 2>&1 | tee -a "$scratch/log" || exit $?
   artifacts:
     paths:
       - $[[ inputs.from ]]
