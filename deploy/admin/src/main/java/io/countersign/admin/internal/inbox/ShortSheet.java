@@ -60,7 +60,8 @@ public record ShortSheet(Headline headline, List<Sheet> batches, List<String> re
       lines.add("The sheet is longer than a screen: read it from its top.");
     }
     lines.addAll(
-        batches.stream().min(Comparator.comparing(Sheet::stated)).orElseThrow().checkLines());
+        folded(
+            batches.stream().min(Comparator.comparing(Sheet::stated)).orElseThrow().checkLines()));
     lines.addAll(merged(batch -> List.of(batch.approvingSentence())));
     return lines;
   }

@@ -25,6 +25,7 @@ import io.countersign.deploy.config.internal.EnrolmentFile;
 import io.countersign.deploy.review.internal.Release;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
@@ -169,6 +170,43 @@ class ReleaseSheetTest {
                 .get(1))
         .startsWith("NOT COMPARED: 2 of 2 files");
     assertThat(release.read(new DocumentCheck("", false)).shortForm()).isEmpty();
+  }
+
+  @Test
+  void aThousandFilesFitOneScreenAndThoseThatDifferAreNamed() throws Exception {
+    List<Batch.Entry> entries = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      String text = "build " + i;
+      Files.writeString(Files.createDirectory(dist.resolve("d" + i)).resolve("tool"), text);
+      var subject =
+          new FileSubject("tool", text.length(), hash(text), "raw", Map.of("directory", "d" + i));
+      entries.add(
+          new Batch.Entry(
+              "tool",
+              "document",
+              TestMandates.entry("a").alg(),
+              text.length(),
+              hash(text),
+              Octets.EMPTY,
+              subject));
+    }
+    TestMandates.Draft draft = batch("main", "a", "one");
+    draft.content = Batch.of(entries).encode();
+    lists.put(draft.request().digest(), draft.content);
+    var release = (ReleaseBatches) select(offer(release("", draft)).get(0));
+    var copies = new DocumentCheck(dist.toString(), false, true);
+
+    for (DocumentCheck check : List.of(copies, new DocumentCheck("", false, true))) {
+      var sheet =
+          new ReleaseApproval(release, check, Optional.empty()).sheet().shortForm().orElseThrow();
+      assertThat(sheet.lines().size() + sheet.confirmation().size()).isLessThan(15);
+    }
+    for (int i : List.of(7, 500, 999)) {
+      Files.writeString(dist.resolve("d" + i + "/tool"), "build 0");
+    }
+    assertThatThrownBy(() -> release.read(copies))
+        .hasMessageStartingWith("key main: 3 of 1000 files do not match")
+        .hasMessageContainingAll("d7/tool", "d500/tool", "d999/tool");
   }
 
   @Test
