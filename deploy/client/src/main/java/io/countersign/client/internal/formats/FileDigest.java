@@ -4,6 +4,8 @@ import io.countersign.client.internal.DocumentDigests;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.ReadableByteChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,14 +16,16 @@ import java.util.concurrent.CompletionException;
 
 /** A file's size and SHA-256, which a second thread finds while a format reads the same file. */
 final class FileDigest {
-  private final InputStream in;
+  /** A stream would keep its last buffer even when closed, for each of a batch's files. */
+  private final ReadableByteChannel in;
+
   private final CompletableFuture<DocumentDigests> result;
 
-  private FileDigest(InputStream in) {
+  private FileDigest(ReadableByteChannel in) {
     this.in = in;
     this.result =
         CompletableFuture.supplyAsync(
-            () -> read(in),
+            () -> read(Channels.newInputStream(in)),
             task -> {
               Thread thread = new Thread(task, "file-digest");
               thread.setDaemon(true);
@@ -30,7 +34,7 @@ final class FileDigest {
   }
 
   static FileDigest start(Path file) throws IOException {
-    return new FileDigest(Files.newInputStream(file));
+    return new FileDigest(Files.newByteChannel(file));
   }
 
   /** Ends the thread, if it still reads. */
