@@ -109,6 +109,7 @@
                   <reportsDirectory>${project.build.directory}/pit-reports/copies</reportsDirectory>
                   <targetClasses>
                     <param>io.countersign.admin.internal.inbox.BatchCopies</param>
+                    <param>io.countersign.admin.internal.inbox.CopyPairing</param>
                   </targetClasses>
                   <targetTests>
                     <param>io.countersign.admin.internal.inbox.BatchCopiesTest</param>
