@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
-import { compareCopy, isNamedAfter } from '../../../authorizing-agent/src/main/resources/io/countersign/agent/console/core/copy.js';
+import { compareCopy } from '../../../authorizing-agent/src/main/resources/io/countersign/agent/console/core/copy.js';
 import { trustedComment } from '../../../authorizing-agent/src/main/resources/io/countersign/agent/console/core/derive.js';
+import { copyIndex } from '../../../authorizing-agent/src/main/resources/io/countersign/agent/console/core/pairing.js';
 import { cases, contentOf, frozen } from './copy-vectors.js';
 
 const blobs = new Map();
@@ -63,6 +64,7 @@ test('an archive with another in front of it is not the JAR', async () => {
 });
 
 test('a batch’s entry is found by the name of its file', () => {
+  const isNamedAfter = (entry, name) => copyIndex([{ name }])(entry).length === 1;
   for (const format of ['raw', 'openpgp', 'openpgp-clear', 'sshsig', 'minisign']) {
     const { name } = find('text-300', format).wanted;
     assert.deepEqual(['text-300', 'text-30'].map((file) => isNamedAfter({ name }, file)), [true, false], name);

@@ -230,6 +230,7 @@ test('a batch with a large file needs copies, as the file alone does', async () 
   await look('copy-batch');
   await choose(['notes.txt', 'notes']);
   await sees('Your copies match 2 of 2');
+  await page.locator('.entries .quoted').waitFor();
   assert.deepEqual(await page.locator('.entries .quoted').allTextContents(), ['notes']);
   assert.ok(await canApprove());
 });
@@ -342,10 +343,10 @@ test('an enclosed entry that is only hashes comes first, and never passes among 
 test('an entry that matches as raw bytes still shows its warnings', async () => {
   // The last entry is beyond those that are unfolded before a comparison.
   const files = Array.from({ length: 21 }, (_, at) => [`part-${at}.bin`, Buffer.of(0x99, 0, at)]);
-  const entries = files.map(([name, bytes], at) => ({ ...described(name, bytes), content: at === 20 ? bytes.toString('base64') : '' }));
-  const review = { kind: 'batch', entries: { 20: { kind: 'binary', warnings: ['this revokes the OpenPGP key'] } } };
+  const entries = files.map(([name, bytes]) => ({ ...described(name, bytes), content: bytes.toString('base64') }));
+  const review = { kind: 'batch', notable: [20], entries: { 20: { kind: 'binary', warnings: ['this revokes the OpenPGP key'] } } };
   await open(ring.ask('batch', JSON.stringify({ v: 1, entries }), { purpose: 'batch' }, review));
-  assert.equal(await page.locator('.entries details[open]').count(), 0);
+  assert.equal(await page.locator('.entries details[open]').count(), 20);
   await choose(...files);
   await sees('Your copies match 21 of 21');
   await sees('This revokes the OpenPGP key');

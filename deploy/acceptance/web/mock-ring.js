@@ -134,14 +134,14 @@ export class MockRing {
     this.records.push(jws(this.admin, 'ring', { ...last, v, sequence: last.sequence + 1, previous: idOf(last) }));
   }
 
-  /** Adds a record of version 6 with the keys code, and firmware, which only ben approves. */
-  addKeys() {
+  /** Adds a record of version 6 with the keys code, any `further` ones, and firmware, which only ben approves. */
+  addKeys(further = []) {
     const last = payloadOf(this.records.at(-1));
     const delta = JSON.parse(last.changes);
     const [, model] = payloadOf(this.records[0]).keys;
     const keyOf = (name) => ({ ...model, record: jws(this.admin, 'key', { ...payloadOf(model.record), name }) });
-    delta.record.keys = { size: 4, set: ['code', 'firmware'].map((name, at) => ({ at: 2 + at, entry: keyOf(name) })) };
-    for (const { entry } of [...delta.record.agents.set, ...delta.policy.requesters.set]) entry.keys.push('code', ...(entry.name === 'ada' ? [] : ['firmware']));
+    delta.record.keys = { size: 4 + further.length, set: ['code', 'firmware', ...further].map((name, at) => ({ at: 2 + at, entry: keyOf(name) })) };
+    for (const { entry } of [...delta.record.agents.set, ...delta.policy.requesters.set]) entry.keys.push('code', ...further, ...(entry.name === 'ada' ? [] : ['firmware']));
     const changes = JSON.stringify(delta);
     this.records.push(jws(this.admin, 'ring', { ...last, v: 6, sequence: last.sequence + 1, previous: idOf(last), length: changes.length, changes }));
   }

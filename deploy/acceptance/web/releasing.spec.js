@@ -11,6 +11,9 @@ import { axe, chooseFolder, decide, press } from './people.js';
 const TITLE = 'Release: acme/app, tag v2.4.0';
 const FILES = { release: [['app-2.4.0.tar.gz', 'tar\0'], ['NOTES.txt', 'Uploads are <b>faster</b>.\n']], code: [['app.exe', 'MZ\0']] };
 const OTHER = [['app.exe', 'MZ\0other']];
+const PROGRAMS = [['app.exe', 'MZ\0arm', 'arm64'], ['app.exe', 'MZ\0x64', 'x64']];
+const EXCHANGED = [['app.exe', 'MZ\0x64', 'arm64'], ['app.exe', 'MZ\0arm', 'x64']];
+const MANY_KEYS = Array.from({ length: 16 }, (_, at) => `key-${at}`);
 
 const release = (byKey = FILES, options = {}) => draftRelease(ring, byKey, options).map((send) => send());
 const ids = (parts) => parts.map(({ id }) => id);
@@ -24,7 +27,30 @@ async function rows() {
   return page.locator('.requests li').allTextContents();
 }
 
-beforeEach(() => ring.addKeys());
+/** Writes files, given as for a release, and returns their folder. */
+function tree(folder, files) {
+  for (const [name, content, directory] of files) {
+    mkdirSync(`${folder}/${directory}`, { recursive: true });
+    writeFileSync(`${folder}/${directory}/${name}`, content);
+  }
+  return folder;
+}
+
+async function drop(...paths) {
+  const devTools = await page.context().newCDPSession(page);
+  const data = { items: [], files: paths.map((path) => resolve(path)), dragOperationsMask: 1 };
+  for (const type of ['dragEnter', 'dragOver', 'drop']) await devTools.send('Input.dispatchDragEvent', { type, x: 300, y: 300, data });
+}
+
+async function requireOnFirstScreen(...selectors) {
+  for (const selector of selectors) {
+    assert.ok(await page.locator(selector).evaluate((element) => element.getBoundingClientRect().bottom + scrollY <= innerHeight), selector);
+  }
+}
+
+const listed = () => page.locator('.entries > li > .row > strong').allTextContents();
+
+beforeEach(() => ring.addKeys(MANY_KEYS));
 
 test('a release is one row and one sheet, and one decision approves each part', async () => {
   const parts = release();
@@ -71,10 +97,73 @@ test('a dropped folder is compared, however many files it has', async () => {
   mkdirSync('dropped/inner', { recursive: true });
   for (const [name, content] of files) writeFileSync(`dropped/inner/${name}`, content);
   await open(release({ code: files })[0]);
-  const devTools = await page.context().newCDPSession(page);
-  const data = { items: [], files: [resolve('dropped')], dragOperationsMask: 1 };
-  for (const type of ['dragEnter', 'dragOver', 'drop']) await devTools.send('Input.dispatchDragEvent', { type, x: 300, y: 300, data });
+  await drop('dropped');
   await sees('Your copies match 120 of 120');
+});
+
+test('signed paths start in a dropped folder, or beside several', async () => {
+  await open(release({ code: PROGRAMS })[0]);
+  await drop(tree('exchanged', EXCHANGED));
+  await sees('These differ: arm64/app.exe, x64/app.exe');
+  await drop(`${tree('programs', PROGRAMS)}/x64`);
+  await sees('choose the folder at which those paths start');
+  assert.equal(await canApprove(), false);
+  await drop('programs/x64', 'programs/arm64');
+  await sees('Your copies match 2 of 2');
+});
+
+test('without signed paths, a copy serves one file, and an ambiguous name is a warning', async () => {
+  const [arm, x64] = PROGRAMS.map((file) => file.slice(0, 2));
+  await open(release({ code: [x64, x64] })[0]);
+  await chooseFolder(page, tree('programs', PROGRAMS));
+  await sees('These differ: app.exe');
+  await choose(x64);
+  await sees('repeated unnoticed: app.exe');
+  await open(release({ code: [x64, arm], release: [x64] })[0]);
+  await chooseFolder(page, 'programs');
+  await sees('Your copies match 3 of 3');
+  await sees('unnoticed: arm64/app.exe, x64/app.exe');
+});
+
+test('of 1,000 files, the verdict is on the first screen, and exactly the exceptions are listed', async () => {
+  const jars = Array.from({ length: 998 }, (_, at) => [`lib${at}-2.4.0.jar`, `\0${at}`, `org/acme/lib${at}/2.4.0`]);
+  const parts = release({ release: jars, code: PROGRAMS });
+  parts[0].review.warnings.push(...jars.map((_, at) => `entry ${at + 1}: a hash: check your own copy`).toSpliced(1, 1));
+  await open(parts[0]);
+  await sees('entries 1, 3 to 998: a hash');
+  await chooseFolder(page, tree('programs', PROGRAMS));
+  await sees('Add your copies of 998 entries');
+  assert.equal((await listed()).length, 998);
+
+  await chooseFolder(page, tree('maven', [...jars, ...EXCHANGED, jars[700].with(1, 'other')]));
+  await sees('Not all copies match');
+  assert.deepEqual(await listed(), ['org/acme/lib700/2.4.0/lib700-2.4.0.jar', 'arm64/app.exe', 'x64/app.exe']);
+  assert.equal(await canApprove(), false);
+  await look('release-three-differ');
+  await requireOnFirstScreen('.summary', '.decision');
+  assert.deepEqual(await axe(page), []);
+
+  await chooseFolder(page, tree('maven', [...PROGRAMS, jars[700]]));
+  await sees('Your copies match 1,000 of 1,000');
+  assert.deepEqual(await listed(), []);
+  assert.deepEqual(await page.locator('.summary td').allTextContents(), ['release', 'raw ', '998', 'All match', 'code', 'raw ', '2', 'All match']);
+  await look('release-all-match-screen');
+  await requireOnFirstScreen('.summary', '.decision');
+  await page.getByText('Key code: 2 entries, matching').click();
+  await sees('x64/app.exe');
+});
+
+test('16 keys sign files with long names', async () => {
+  // With ALL_SIZES, each list has 1,000 entries and nearly 1 MiB.
+  const files = Array.from({ length: process.env.ALL_SIZES ? 1000 : 5 }, (_, at) => [`${at}`.padStart(255, 'n'), `\0${at}`, 'd'.repeat(200)]);
+  const parts = release(Object.fromEntries(MANY_KEYS.map((key) => [key, files])));
+  await open(parts[0]);
+  await chooseFolder(page, tree('long', files));
+  await sees(`Your copies match ${(16 * files.length).toLocaleString('en')} of`);
+  await look('release-16-keys-screen');
+  await requireOnFirstScreen('.summary .notice', '.decision');
+  await decide(ada);
+  assert.deepEqual(decided(), ids(parts));
 });
 
 test('nothing that arrives after the sheet was shown is approved with it', async () => {

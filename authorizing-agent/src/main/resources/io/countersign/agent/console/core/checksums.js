@@ -1,8 +1,9 @@
 // Checks that a checksum list to be signed, such as SHA256SUMS, names only files that an earlier release (the previous round)
 // signed, as PreviousRound.java does. A requester can state any SHA-256 for a file, so a line counts only if the approver's own
 // copy has that hash, and yields the bytes that were signed then.
-import { compareCopy, isNamedAfter } from './copy.js';
+import { compareCopy } from './copy.js';
 import { hashFile } from './digest.js';
+import { copyIndex } from './pairing.js';
 
 /** @import {Wanted} from './copy.js' */
 /** @import {Watch} from './digest.js' */
@@ -20,10 +21,10 @@ export function checksumLines(text) {
   return lines.some(({ sha256 }) => sha256) ? lines : [];
 }
 
-/** @param {File} file @param {Wanted[]} entries @param {Watch} watch */
-async function matchesAny(file, entries, watch) {
-  for (const entry of entries) if (isNamedAfter(entry, file.name) && (await compareCopy(file, entry, watch)).verdict === 'matches') return true;
-  return false;
+/** Yields the files that match an entry. @param {File[]} files @param {Wanted[]} entries @param {Watch} watch */
+async function* matching(files, entries, watch) {
+  const copiesOf = copyIndex(files);
+  for (const entry of entries) for (const file of copiesOf(entry)) if ((await compareCopy(file, entry, watch)).verdict === 'matches') yield file;
 }
 
 /**
@@ -33,15 +34,13 @@ async function matchesAny(file, entries, watch) {
 export async function checkLists(files, asked, signed, watch) {
   /** @type {Map<string, {name: string, lines: Line[]}>} */
   const lists = new Map();
-  for (const file of files.filter(({ name, size }) => size <= LONGEST_LIST_BYTES && asked.some((entry) => isNamedAfter(entry, name)))) {
+  for await (const file of matching(files.filter(({ size }) => size <= LONGEST_LIST_BYTES), asked, watch)) {
     const text = await file.text();
     const lines = checksumLines(text);
-    if (lines.length && await matchesAny(file, asked, watch)) lists.set(`${file.name}/${text}`, { name: file.name, lines });
+    if (lines.length) lists.set(`${file.name}/${text}`, { name: file.name, lines });
   }
   const known = new Set();
-  for (const file of lists.size ? files : []) {
-    if (await matchesAny(file, signed, watch)) known.add(`${await hashFile(file, 'SHA-256', watch)}/${file.name}`);
-  }
+  for await (const file of matching(lists.size ? files : [], signed, watch)) known.add(`${await hashFile(file, 'SHA-256', watch)}/${file.name}`);
   return [...lists.values()].map(({ name, lines }) =>
     ({ name, count: lines.length, unverified: lines.filter((line) => !known.has(`${line.sha256}/${line.name.split('/').at(-1)}`)) }));
 }

@@ -15,7 +15,7 @@ import { readJson } from './json.js';
 import { endsInTrailer } from './openpgp.js';
 import { hasControls } from './request.js';
 import { isRpm, readRpm } from './rpm.js';
-import { FILE_PURPOSES, isKeySignature, parseName, statedFile } from './subject.js';
+import { FILE_PURPOSES, isDirectory, isKeySignature, parseName, statedFile } from './subject.js';
 
 /** @import {Bytes} from './bytes.js' */
 /** @import {Watch} from './digest.js' */
@@ -24,7 +24,7 @@ import { FILE_PURPOSES, isKeySignature, parseName, statedFile } from './subject.
  *   a verified request or batch entry, with its key in base64 and that key's OpenPGP fingerprints, or null if they are not to be checked
  * @typedef {{verdict: 'matches', format: string, parameters: Record<string, string>, confirmed?: boolean}
  *   | {verdict: 'differs', why?: string, rebuilt?: boolean} | {verdict: 'unknown', why: string}} Finding
- *   `confirmed` is true if the request has a subject, and all of it but the name holds for the file;
+ *   `confirmed` is true if the request has a subject, and all of it but the name and directory holds for the file;
  *   `rebuilt` is true if the file gives the signed bytes, but only with a value that is refused
  */
 
@@ -45,6 +45,9 @@ const DIFFERS = { verdict: 'differs' };
 const FOREIGN_TRAILER = {
   verdict: 'differs', rebuilt: true, why: 'the signed bytes end in an OpenPGP trailer, so the signature could pass as an OpenPGP signature of other content',
 };
+
+/** @type {Finding} */
+export const BAD_DIRECTORY = { verdict: 'differs', why: 'the request states a directory that is not a plain relative path' };
 
 /** @param {string} why @returns {Finding} */
 const unknown = (why) => ({ verdict: 'unknown', why });
@@ -172,7 +175,12 @@ async function withSubject(file, wanted, subject, watch) {
 export async function compareCopy(file, wanted, watch = {}) {
   const { purpose, size, form, content } = wanted;
   const subject = statedFile(wanted);
-  if (subject) return asFileOrHeader(file, subject.format, (part) => withSubject(part, wanted, subject, watch), watch);
+  if (subject) {
+    // The directory is no input of a format: pairing.js compares it.
+    const { directory = '.', ...parameters } = subject.parameters;
+    if (!isDirectory(directory)) return BAD_DIRECTORY;
+    return asFileOrHeader(file, subject.format, (part) => withSubject(part, wanted, { ...subject, parameters }, watch), watch);
+  }
   if (wanted.subject) return NO_FILE;
   if (await isDocument(file, wanted, watch)) return await endsInTrailer(file) ? FOREIGN_TRAILER : judged(true, 'raw');
   if (size < 0) return unknown('it has another digest, but the requester’s tool may have sent the digest of a structure that it made from the file');
@@ -184,17 +192,11 @@ export async function compareCopy(file, wanted, watch = {}) {
   return await inAnyFormat(file, wanted, watch) ?? (gone || DIFFERS);
 }
 
-/**
- * Returns true if a batch's entry is named after a file. A format may shorten the name, and add its own.
- * @param {Pick<Wanted, 'name' | 'subject'>} entry @param {string} file
- */
-export function isNamedAfter({ name, subject }, file) {
-  /** @param {string} text */
-  const printable = (text) => (hasControls(text) ? Array.from(text, (one) => (hasControls(one) ? '?' : one)).join('') : text);
-  if (subject) return subject.name === printable(file);
-  const parsed = parseName(name);
-  return name === printable(file) || (parsed.format !== '' && parsed.name === printable(file.slice(0, LONGEST_NAME).replace(/\p{Cs}$/u, '')));
-}
+/** Spells a file's name as a request does. @param {string} text */
+export const printable = (text) => (hasControls(text) ? Array.from(text, (one) => (hasControls(one) ? '?' : one)).join('') : text);
+
+/** Shortens a file's name as a format does before it adds its own. @param {string} name */
+export const shortName = (name) => printable(name.slice(0, LONGEST_NAME).replace(/\p{Cs}$/u, ''));
 
 /** Returns true for a request or an entry that is approved only with a matching copy. @param {import('./request.js').BatchEntry} entry */
 export function needsCopy({ content, size, subject }) {

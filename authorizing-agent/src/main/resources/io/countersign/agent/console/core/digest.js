@@ -4,6 +4,8 @@ import { concat, hex } from './bytes.js';
 /** @typedef {{onProgress?: (fraction: number) => void, signal?: AbortSignal}} Watch */
 
 const AT_ONCE = 16 << 20;
+/** Each file's digests by hash, since several keys may sign it. @type {WeakMap<Blob, Record<string, string>>} */
+const digests = new WeakMap();
 const PIECE = 1 << 20;
 
 /** @param {string} algorithm such as `RSASSA-PSS-SHA384` */
@@ -122,8 +124,11 @@ export async function hashPieces(pieces, hash) {
 
 /** Returns the digest in hex. @param {Blob} file of any size @param {string} hash such as `SHA-256` @param {Watch} [watch] */
 export async function hashFile(file, hash, watch) {
-  if (file.size > AT_ONCE) return (await hashPieces(piecesOf(file, watch), hash)).digest;
-  return hex(new Uint8Array(await crypto.subtle.digest(hash, await file.arrayBuffer())));
+  const known = digests.get(file) ?? {};
+  digests.set(file, known);
+  return known[hash] ??= file.size > AT_ONCE
+    ? (await hashPieces(piecesOf(file, watch), hash)).digest
+    : hex(new Uint8Array(await crypto.subtle.digest(hash, await file.arrayBuffer())));
 }
 
 /**

@@ -28,8 +28,9 @@ export async function releaseId(batches, after) {
   return hex(await sha256(utf8(['countersign/release', after, ...lines, ''].join('\n')))).slice(0, 32);
 }
 
-/** Returns a text that is equal for the batches of a release. @param {Signed} signed */
-const groupOf = ({ request, job }) => JSON.stringify([{ ...claimOf(request), position: 0 }, request.requester, request.note, job]);
+/** Returns a text that is equal for the batches of a release, whose jobs may call different workflows. @param {Signed} signed */
+const groupOf = ({ request, job }) =>
+  JSON.stringify([{ ...claimOf(request), position: 0 }, request.requester, request.note, job && { ...job, 'Reusable workflow': undefined }]);
 
 /** @param {Signed[]} some */
 const labels = (some) => some.map(({ id, request }) => `request ${id.slice(0, 12)} (key ${request.key})`).join(', ');

@@ -44,3 +44,16 @@ export const isKeySignature = ({ name, alg, subject, content }) => !statedFile({
 
 /** @param {Pick<Document, 'name' | 'subject'>} document @returns {Subject} */
 export const fileOf = (document) => statedFile(document) ?? { ...parseName(document.name), size: -1, sha256: '' };
+
+/** A drive letter, a hidden character, or one that looks like a slash. */
+const MISLEADING = /^[A-Za-z]:|[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}\\\u2044\u2215\u2571\u29F8\uFF0F\uFF3C]/u;
+
+/** Returns true for `.`, and for a plain path that only leads downwards, as SignedPath.java does. @param {string} text */
+export const isDirectory = (text) => text === '.' ||
+  (!MISLEADING.test(text) && !text.normalize('NFKC').split('/').some((step) => /^[. ]*$|^ | $/.test(step)));
+
+/** Returns a file's name, after its directory if the requester signed one. @param {Pick<Document, 'name' | 'subject'>} document */
+export function pathOf(document) {
+  const { name, parameters: { directory = '.' } } = fileOf(document);
+  return directory === '.' ? name : `${directory}/${name}`;
+}

@@ -1,94 +1,40 @@
 // Lists the entries of batches, and compares each with the approver's own copy of the file. A batch is one request for several
-// documents, its entries. The list omits none, because one approval covers them all.
-import { compareCopy, isNamedAfter } from '../core/copy.js';
-import { bytesOf } from '../core/fields.js';
+// documents, its entries. Those that need attention are all listed, and the rest is folded.
 import { FORMATS } from '../core/formats.js';
+import { copyIndex, grouped, hasSignedPath, pairCopies, withChoice } from '../core/pairing.js';
 import { seenOf, weakest } from '../core/seen.js';
-import { fileOf, statedFile } from '../core/subject.js';
+import { FILE_PURPOSES, fileOf, pathOf, statedFile } from '../core/subject.js';
 import { fill, h, safeText } from '../ui/dom.js';
-import { badge, errorNotice, facts, notice } from '../ui/parts.js';
-import { commentOf, inTerminal } from './copies.js';
-import { decoded, folded, preview, reviewed, sentence, sizeOf, warningList } from './document.js';
-import { fileFacts, fileLine } from './file.js';
+import { notice } from '../ui/parts.js';
+import { matches, rowView } from './batch-row.js';
+import { counted, summaryTable } from './batch-summary.js';
+import { inTerminal } from './copies.js';
+import { folded } from './document.js';
 
-/** @import {Finding, Wanted} from '../core/copy.js' */
+/** @import {Wanted} from '../core/copy.js' */
+/** @import {Row} from './batch-row.js' */
 /** @import {Compare, Result} from './copies.js' */
 /** @import {Review} from './document.js' */
-/** @typedef {{entry: Wanted, element: HTMLElement, mark: HTMLElement, text: HTMLElement, unfold: () => void, shown: boolean, finding?: Finding}} Row */
 
-/** The number of unmatched entries whose content is described without a click. */
+/** The number of entries that are described without a click, and the length of a list that starts unfolded. */
 const UNFOLDED = 20;
-const SHORT_TEXT_BYTES = 8 << 10;
-
-/** @type {Record<Finding['verdict'], [string, import('../ui/parts.js').Tone]>} */
-const MARKS = { matches: ['Matches your copy', 'ok'], unknown: ['Cannot be compared', 'warn'], differs: ['Differs from your copy', 'bad'] };
-
-/** @param {Row} row */
-const matches = ({ finding }) => finding?.verdict === 'matches';
+const NAMED_IN_VERDICT = 5;
 
 /**
- * Returns true if the matching copy is itself the bytes to be signed. Such a row is unfolded despite the match, because a file
- * with a harmless name could hold, say, an OpenPGP revocation of the signing key, which the signature would make valid.
+ * Returns true if a match does not settle an entry. A copy confirms only a part of a certificate. And if the copy is itself the bytes
+ * to be signed, a harmless name could hide, say, an OpenPGP revocation of the signing key, which the signature would make valid.
  * @param {Row} row
  */
-const isLiteral = ({ finding }) => finding?.verdict === 'matches' && (FORMATS[finding.format]?.group === 'raw' || 'attributes' in finding.parameters);
+const needsReading = ({ entry, finding, notable }) => finding?.verdict === 'matches' &&
+  (!FILE_PURPOSES.includes(entry.purpose) || (notable && (FORMATS[finding.format]?.group === 'raw' || 'attributes' in finding.parameters)));
+
+/** @param {Row} row */
+const isException = (row) => row.finding?.verdict !== 'matches' || row.finding.confirmed === false || needsReading(row);
 
 /** @param {Row[]} rows */
-const names = (rows) => safeText(rows.map(({ entry }) => fileOf(entry).name).join(', '));
-
-/** Returns the badge for a row's comparison, with its reason or with the values that the requester chose. @param {Row} row */
-function markOf({ entry, finding }) {
-  if (!finding) return badge('Not compared');
-  const verdict = badge(...MARKS[finding.verdict]);
-  if (finding.verdict !== 'matches') return [verdict, ' ', h('span', { class: 'small' }, safeText(sentence(finding.why ?? '')))];
-  const { format, parameters, confirmed } = finding;
-  const chosen = [...Object.entries(parameters).filter(([name]) => FORMATS[format].choices.includes(name)), ...commentOf(finding, entry)];
-  return [verdict, ' ', entry.subject && !confirmed && badge('Stated SHA-256 not confirmed', 'warn'), ' ',
-    h('span', { class: 'says muted small' }, safeText([format, ...chosen.map((pair) => pair.join(' '))].join(' · ')))];
-}
-
-/**
- * Builds the row of the entry at position `slot`. Unfolding the row fetches a description of its content.
- * @param {Wanted} entry @param {number} slot @param {(full: boolean) => Promise<Review>} describe @param {() => void} onShown
- */
-function rowOf(entry, slot, describe, onShown) {
-  const { purpose, size, alg, digest, content } = entry;
-  const file = fileOf(entry);
-  const [mark, text, body] = [h('span', { class: 'verdict' }), h('div'), h('div', { class: 'stack' })];
-  const details = content && h('details', {}, h('summary', {}, 'Content'), body);
-  details?.addEventListener('toggle', () => {
-    if (!details.open || !content) return;
-    fill(body, h('p', { class: 'muted' }, 'Reading…'));
-    describe(false).then(
-      (described) => fill(body, h('p', {}, safeText(sentence(described.title))), warningList(described.warnings),
-        reviewed(described, content, () => describe(true), () => {
-          row.shown = true;
-          onShown();
-        })),
-      (error) => fill(body, errorNotice(error)));
-  });
-  const element = h('li', { value: slot + 1 }, h('div', { class: 'row' }, h('strong', {}, safeText(file.name)), mark),
-    fileLine(file) || h('div', { class: 'muted small' }, `${purpose} · ${sizeOf(size)}`),
-    folded('Details', file.format && fileFacts(file), facts([['Signed digest', h('code', {}, digest)], ['Algorithm', alg]])), text, details);
-  /** @type {Row} */
-  const row = { entry, element, mark, text, shown: false, unfold: () => details?.toggleAttribute('open', true) };
-  return row;
-}
-
-/**
- * Compares an entry with each chosen file of its name, and stores the best result in the row.
- * A matching short text is shown, since the entry may hold only its hash.
- * @param {Row} row @param {File[]} files @param {import('../core/digest.js').Watch} watch
- */
-async function compareRow(row, files, watch) {
-  /** @type {{file: File, finding: Finding}[]} */
-  const found = [];
-  for (const file of files) if (isNamedAfter(row.entry, file.name)) found.push({ file, finding: await compareCopy(file, row.entry, watch) });
-  const [best] = ['matches', 'differs', 'unknown'].flatMap((verdict) => found.filter(({ finding }) => finding.verdict === verdict));
-  if (!best) return;
-  row.finding = best.finding;
-  const text = matches(row) && !row.shown && best.file.size <= SHORT_TEXT_BYTES && decoded(await bytesOf(best.file));
-  fill(row.text, text && preview(text));
+function names(rows) {
+  const paths = [...new Set(rows.map(({ entry }) => pathOf(entry)))];
+  return paths.length > NAMED_IN_VERDICT ? `${counted(rows.length, 'entry', 'entries')}, all listed below` : safeText(paths.join(', '));
 }
 
 /**
@@ -101,66 +47,97 @@ function resultOf(id, rows) {
   const [shown, missing] = [true, false].map((wanted) => without.filter((row) => row.shown === wanted));
   return {
     match: missing.length || open.length ? 'incomplete' : same.length ? 'matches' : 'none',
-    message: notice(same.length === rows.length ? 'ok' : 'warn', `Your copies match ${same.length} of ${rows.length} entries`,
+    message: notice(rows.some(isException) ? 'warn' : 'ok', `Your copies match ${same.length.toLocaleString('en')} of ${rows.length.toLocaleString('en')} entries`,
+      same.some(isException) && h('div', {}, 'A match does not settle these, so read them: ', names(same.filter(isException))),
       missing.length > 0 && h('div', {}, 'Add your copies of ', names(missing)),
+      missing.some(({ entry }) => hasSignedPath(entry)) && h('div', {}, 'Their paths are signed, so choose the folder at which those paths start.'),
       shown.length > 0 && h('div', {}, 'You have no copy of these, so read them below: ', names(shown)),
       open.length > 0 && [h('div', {}, 'These cannot be compared: ', names(open), '. Ask the requester to send them one by one.'), inTerminal(id, 'DIR')]),
   };
 }
 
 /**
- * Returns the list, with functions that compare files with it and discard the results.
+ * Returns the list and its summary, with functions that compare files with it and discard the results.
  * @param {string} id
- * @param {{title?: string, entries: Wanted[], describe: (slot: number, full: boolean) => Promise<Review>}[]} batches
+ * @param {{key: string, entries: Wanted[], notable?: number[], describe: (slot: number, full: boolean) => Promise<Review>}[]} batches
  * @param {(result: Result | null) => void} onShown called when a further entry is shown in full, with the result of a finished comparison
  */
 export function batchList(id, batches, onShown) {
   /** Each description sends the whole batch, so they go one at a time. @type {Promise<Review> | undefined} */
   let queue;
   let compared = false;
+  /** @type {File[]} */
+  let copies = [];
+  /** @type {string[]} */
+  let ambiguous = [];
   /** @type {Row[][]} */
-  const groups = batches.map(({ entries, describe }) => entries.map((entry, slot) => rowOf(entry, slot,
-    (full) => (queue = Promise.allSettled([queue]).then(() => describe(slot, full))),
-    () => onShown(compared ? resultOf(id, rows) : null))));
+  const groups = batches.map(({ key, entries, notable = [], describe }) => entries.map((entry, slot) => ({
+    key, slot, entry, notable: notable.includes(slot), shown: false,
+    describe: (full) => (queue = Promise.allSettled([queue]).then(() => describe(slot, full))),
+  })));
   const rows = groups.flat();
-  const lists = groups.map(() => h('ol', { class: 'entries' }));
+  const short = rows.length <= UNFOLDED;
+  const [summary, lists] = [h('div'), h('div', { class: 'stack' })];
 
-  function arrange() {
-    const unmatched = rows.filter((row) => !matches(row));
-    for (const row of rows) fill(row.mark, markOf(row));
-    groups.forEach((group, at) => fill(lists[at], [...group.filter((row) => !matches(row)), ...group.filter(matches)].map((row) => row.element)));
-    for (const row of [...unmatched.slice(0, UNFOLDED), ...rows.filter(isLiteral)]) row.unfold();
+  /** @param {Row[]} some */
+  const listOf = (some) => h('ol', { class: 'entries' }, some.map((row) => {
+    row.view ??= rowView(row, () => onShown(compared ? resultOf(id, rows) : null));
+    row.view.update();
+    return row.view.element;
+  }));
+
+  /** Builds the rows only when they are opened, since a release can have 16,000. @param {string} key @param {Row[]} some */
+  function foldedList(key, some) {
+    const body = h('div', {}, short && listOf(some));
+    const details = folded(`Key ${key}: ${counted(some.length, 'entry', 'entries')}, ${compared ? 'matching' : 'not yet compared'}`, body);
+    return Object.assign(details, { open: short, ontoggle: () => details.isConnected && !body.firstChild && fill(body, listOf(some)) });
   }
 
-  /** Matches files with entries by name. Results for files chosen earlier are kept. @type {Compare} */
+  function arrange() {
+    const readable = rows.filter((row) => !matches(row) && row.entry.content && (short || ['', 'raw'].includes(fileOf(row.entry).format))).slice(0, UNFOLDED);
+    const leading = new Set(rows.filter(compared || short ? isException : (row) => row.shown || readable.includes(row)));
+    const byKey = (/** @type {Row[]} */ some) => [...grouped(some, ({ key }) => key)];
+    fill(summary, summaryTable(rows));
+    fill(lists,
+      byKey([...leading].sort((one, other) => Number(!one.finding) - Number(!other.finding)))
+        .map(([key, some]) => [batches.length > 1 && h('h3', { class: 'part' }, `Key ${key}`), listOf(some)]),
+      batches.map(({ key, entries }) => !entries.length && h('p', { class: 'muted' }, `The coordinator no longer has the list for key ${key}.`)),
+      byKey(rows.filter((row) => !leading.has(row))).map(([key, some]) => foldedList(key, some)),
+      rows.some((row) => statedFile(row.entry) && !matches(row)) && h('p', { class: 'muted small' }, 'Each file is as the requester states it, until your copy matches.'));
+    for (const row of [...readable, ...rows.filter(needsReading)]) row.view?.unfold();
+  }
+
+  /** @param {File[]} files @param {Awaited<ReturnType<typeof pairCopies>>[]} found for each batch */
+  function record(files, found) {
+    copies = files;
+    compared = files.length > 0;
+    ambiguous = [...new Set(found.flatMap((one) => one.ambiguous))];
+    groups.forEach((group, at) => group.forEach((row) => Object.assign(row, found[at]?.pairs[row.slot] ?? { copy: undefined, finding: undefined })));
+    arrange();
+  }
+
+  /** Compares the files, and those chosen earlier. @type {Compare} */
   async function compare(files, { signal, onProgress }) {
     compared = false;
-    for (const [slot, row] of rows.entries()) {
-      const watch = { signal, onProgress: (/** @type {number} */ part) => onProgress?.((slot + part) / rows.length) };
-      await compareRow(row, files, watch);
-      watch.onProgress(1);
+    const all = withChoice(copies, files);
+    const copiesOf = copyIndex(all);
+    const found = [];
+    for (const [at, { entries }] of batches.entries()) {
+      found.push(await pairCopies(entries, copiesOf, { signal, onProgress: (part) => onProgress?.(Math.floor(100 * (at + part) / batches.length) / 100) }));
     }
-    compared = true;
-    arrange();
+    signal?.throwIfAborted();
+    record(all, found);
     return resultOf(id, rows);
   }
 
-  function forget() {
-    compared = false;
-    for (const row of rows) {
-      row.finding = undefined;
-      fill(row.text);
-    }
-    arrange();
-  }
-
   arrange();
-  const stated = rows.some(({ entry }) => statedFile(entry)) && h('p', { class: 'muted small' }, 'Each file is as the requester states it, until your copy matches.');
   return {
-    element: h('div', { class: 'stack' }, stated, batches.map(({ title, entries }, at) =>
-      [title && h('h3', { class: 'part' }, title), entries.length ? lists[at] : h('p', { class: 'muted' }, 'The coordinator no longer has the list.')])),
+    summary,
+    element: lists,
     compare,
-    forget,
+    forget: () => record([], []),
+    warnings: () => (ambiguous.length === 0 ? [] : [`no path is signed, so these files could be exchanged or repeated unnoticed: ${ambiguous.join(', ')}. ` +
+      'The requester can set signed-paths = true in a signing list']),
     /** Returns how the approver examined one batch, as a level of core/seen.js. @param {number} at */
     seen: (at) => weakest(groups[at].map((row) => seenOf(row.entry, matches(row), row.shown))),
   };

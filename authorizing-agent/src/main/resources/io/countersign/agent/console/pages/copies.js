@@ -28,7 +28,7 @@ const COVERED = {
 const NOUNS = { licence: 'package', ssh: 'key' };
 
 /**
- * Makes the card that takes files, whether chosen or dropped anywhere on the page.
+ * Makes the card that takes files, whether chosen or dropped anywhere on the page. For several files, it is a part of the summary.
  * @param {{compare: Compare, forget?: () => void, several: boolean, csr: boolean, spoken: Request | null, onMatch: (match: Match, confirmed?: boolean) => void, signal: AbortSignal}} options
  *   `spoken` is a request whose digest may be typed instead
  */
@@ -78,7 +78,7 @@ export function copiesCard({ compare, forget, several, csr, spoken, onMatch, sig
   }
   /** @type {HTMLInputElement} */
   const typed = h('input', { class: 'mono', autocomplete: 'off', spellcheck: 'false', oninput: () => spoken && show(compareDigest(typed.value, spoken.digest)) });
-  const element = card(several ? 'Compare with your copies' : 'Compare with your copy', zone, several && h('div', {}, folderButton(take)),
+  const element = several ? h('div', { class: 'stack' }, result, h('div', { class: 'row choosing' }, zone, folderButton(take))) : card('Compare with your copy', zone,
     spoken && field('Or enter the digest', typed, 'Get it from the requester in person or by phone. Do not copy it from this page.'), result);
   return { element, show };
 }

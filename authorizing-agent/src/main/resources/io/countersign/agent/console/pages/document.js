@@ -15,7 +15,8 @@ import { badge, button, facts, notice } from '../ui/parts.js';
 /**
  * @typedef {{kind: string, title: string, headline: {kind: string, sentence: string}, changes: Change[], items: Item[],
  *   cut: boolean, warnings: string[], attachments?: string[], copyMatches?: boolean, shown?: boolean, needed?: import('../core/seen.js').Seen,
- *   fingerprints?: string[]}} Review
+ *   fingerprints?: string[], notable?: number[]}} Review
+ *   `notable` has the slots of a batch's entries whose enclosed bytes mean more than plain text or data;
  *   `shown` is true if it, or all of a plain text, gives the whole meaning of the signed bytes;
  *   `needed` is the least that an approval must state for the key to count it; `fingerprints` are the key's in OpenPGP
  */

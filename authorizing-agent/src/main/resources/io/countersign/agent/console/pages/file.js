@@ -9,9 +9,10 @@ const IDENTITY = { package: 'Package', version: 'Version', architecture: 'Archit
 
 /** @param {Subject} file */
 export function fileFacts({ name, size: bytes, sha256, format, parameters }) {
-  const terms = Object.entries(parameters).filter(([key]) => !Object.hasOwn(IDENTITY, key));
+  const terms = Object.entries(parameters).filter(([key]) => key !== 'directory' && !Object.hasOwn(IDENTITY, key));
   return facts([
     ['Name', safeText(name)],
+    parameters.directory && ['Directory, as stated', safeText(parameters.directory)],
     ...Object.entries(IDENTITY).map(([key, label]) => parameters[key] && [label, safeText(parameters[key])]),
     bytes >= 0 && ['Size', [size(bytes), bytes >= 1024 && ` (${bytes.toLocaleString('en')} bytes)`]],
     sha256 && ['SHA-256', h('code', {}, safeText(sha256))],

@@ -3,8 +3,9 @@ import { CheckFailed } from '../core/errors.js';
 import { keysOf, releaseTitle } from '../core/release.js';
 import { fill, h, safeText } from '../ui/dom.js';
 import { card, facts, notice, pageHead } from '../ui/parts.js';
+import { counted, mergedWarnings, summaryCard, warningCount } from './batch-summary.js';
 import { batchList } from './batch.js';
-import { jobCard, linksCard, noteCard } from './context.js';
+import { jobCard, linksCard } from './context.js';
 import { copiesCard } from './copies.js';
 import { decisionCard } from './decision.js';
 import { folded, review, sentence, warningList } from './document.js';
@@ -18,10 +19,10 @@ import { liveStanding } from './standing.js';
 /** Has the node describe a part's batch, for the list and the warnings. @param {import('../core/session.js').Session} session @param {Part} part */
 async function reviewPart(session, { opened }) {
   const { request, content, batch } = opened;
-  const described = await review(session, opened, content, { withKey: true });
+  const described = await review(session, opened, content, { withKey: true, full: true });
   const keyFacts = keyFactsOf(session.ring, request, described);
   return {
-    opened, described, title: `Key ${request.key}`,
+    opened, described, key: request.key, notable: described.notable,
     entries: (batch ?? []).map((entry) => ({ ...entry, ...keyFacts })),
     describe: (/** @type {number} */ entry, /** @type {boolean} */ full) => review(session, opened, content, { entry, full }),
   };
@@ -47,12 +48,12 @@ export async function releaseSheet({ session, signal }, release, parts, acting) 
   const headline = `Release: ${releaseTitle(release)}`;
   const warnings = [
     ...release.warnings, ...(round?.warnings ?? []),
-    ...batches.flatMap(({ title, described }) => described.warnings.map((warning) => `${title}: ${warning}`)),
+    ...batches.flatMap(({ key, described }) => mergedWarnings(described.warnings).map((warning) => `Key ${key}: ${warning}`)),
   ];
   /** @type {Match} */
   let match = 'none';
-  const unsettled = () => warnings.filter((warning) => match !== 'matches' || !ASKS_FOR_COPY.test(warning));
-  const warned = h('div');
+  const unsettled = () => [...list.warnings(), ...warnings.filter((warning) => !['matches', 'differs'].includes(match) || !ASKS_FOR_COPY.test(warning))];
+  const [warned, pointer] = [h('div'), h('div')];
   const standing = await liveStanding(parts, (view) => decision.show(view));
   const decision = decisionCard({ parts, noun: 'release', headline, acting, warnings: unsettled, onView: standing.show });
   const list = batchList(first.id, batches, (result) => (result ? copies.show(result) : judge(match)));
@@ -69,6 +70,7 @@ export async function releaseSheet({ session, signal }, release, parts, acting) 
   function judge(found) {
     match = found;
     fill(warned, warningList(unsettled()));
+    fill(pointer, warningCount(unsettled()));
     decision.reviewed(batches.map(({ opened, described }, at) => {
       const seen = list.seen(at);
       return { seen, obstacle: obstacle(opened, described, match) || uncounted(opened.request.key, seen, described.needed) };
@@ -78,12 +80,12 @@ export async function releaseSheet({ session, signal }, release, parts, acting) 
   inbox.watchAll(own, standing.show, (error) => (error instanceof CheckFailed ? replaceFailed(page, first.id, error) : standing.fail(error)), signal);
 
   const page = h('div', { class: 'stack' }, back(),
-    pageHead(safeText(headline), askedLine(own)), standing.notices, warned,
+    pageHead(safeText(headline), askedLine(own)), standing.notices,
     rest.length > 0 && notice('info', `Your decision covers ${own.length} of the release’s ${release.parts.length} parts`,
       `It does not cover ${keysOf(rest)}, whose files are not shown here.`),
     h('div', { class: 'split sheet' },
-      h('div', { class: 'stack' }, noteCard(first), standing.comments, linksCard(first), count > 0 && copies.element, round?.element,
-        card(count ? `${count.toLocaleString('en')} ${count === 1 ? 'signature' : 'signatures'}` : 'The files', list.element), jobCard(first.job)),
+      h('div', { class: 'stack' }, summaryCard(first, pointer, count > 0 && copies.element, list.summary), warned, round?.element, standing.comments,
+        card(count ? counted(count, 'signature') : 'The files', list.element), linksCard(first), jobCard(first.job)),
       h('div', { class: 'stack' }, decision.element, standing.claims),
       card('Verified in this page', checks(ring, own, null, 'The release is complete: its id is the hash of all its parts'),
         folded('Digests and other signed details', facts([['Release', h('code', {}, release.id)]]),

@@ -4,15 +4,13 @@ import { CallFailed, isNotDelegated, isUnknown } from '../core/errors.js';
 import { keysOf, releaseTitle } from '../core/release.js';
 import { fill, h, safeText } from '../ui/dom.js';
 import { card, notice } from '../ui/parts.js';
-import { folded, review } from './document.js';
+import { review } from './document.js';
 import { keyFactsOf } from './sheet-parts.js';
 
 /** @import {Wanted} from '../core/copy.js' */
 /** @import {Inbox, Rounds} from '../core/inbox.js' */
 /** @import {Signed} from '../core/request.js' */
 /** @import {Session} from '../core/session.js' */
-
-const LISTED_LINES = 10;
 
 /** @param {Signed} signed */
 const sourceOf = ({ request, job }) => JSON.stringify([request.requester, job?.Repository, job?.Commit]);
@@ -49,8 +47,7 @@ async function readRound(session, inbox, parts) {
 /** @param {Awaited<ReturnType<typeof checkLists>>[number]} list */
 function listNotice({ name, count, unverified }) {
   const rows = unverified.map((line) => h('div', { class: 'says' }, `Line ${line.number} is not verified: `, safeText(line.name)));
-  return notice(rows.length ? 'warn' : 'ok', [`${count - rows.length} of ${count} lines of `, safeText(name), ' are files signed in that round'],
-    rows.slice(0, LISTED_LINES), rows.length > LISTED_LINES && folded(`${rows.length - LISTED_LINES} more`, h('div', {}, rows.slice(LISTED_LINES))));
+  return notice(rows.length ? 'warn' : 'ok', [`${count - rows.length} of ${count} lines of `, safeText(name), ' are files signed in that round'], rows);
 }
 
 /** @param {Session} session @param {Inbox} inbox @param {Rounds} release @param {Wanted[]} entries those of this round */

@@ -8,6 +8,7 @@ import { fileOf, isKeySignature } from '../core/subject.js';
 import { fill, h, safeText } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { button, card, errorNotice, notice, pageHead } from '../ui/parts.js';
+import { mergedWarnings, summaryCard, warningCount } from './batch-summary.js';
 import { batchList } from './batch.js';
 import { jobCard, linksCard, noteCard } from './context.js';
 import { copiesCard, csrCopy, oneCopy } from './copies.js';
@@ -38,23 +39,24 @@ export async function sheet({ session, signal, reload }, part, acting, broken = 
   const file = fileOf(request);
   const problem = h('div');
   /** @type {Review | null} */
-  const described = content && await review(session, opened, content, { withKey: true }).catch((error) => {
+  const described = content && await review(session, opened, content, { withKey: true, full: Boolean(batch) }).catch((error) => {
     fill(problem, errorNotice(error), h('div', {}, button('Try again', reload))).className = 'stack';
     return null;
   });
   const headed = described ?? await review(session, opened, null, { withKey: true }).catch(() => null);
   const headline = headed ? headlineOf(headed) : plainHeadline(opened);
-  const warnings = [...(described ? [] : lossWarnings(opened)), ...nameWarnings('the document’s name', file.name), ...(described?.warnings ?? [])];
+  const warnings = [...(described ? [] : lossWarnings(opened)), ...nameWarnings('the document’s name', file.name), ...mergedWarnings(described?.warnings ?? [])];
   const keyFacts = keyFactsOf(ring, request, headed);
   const standing = await liveStanding([part], (view) => decision.show(view));
   const list = batch && content && batchList(opened.id,
-    [{ entries: batch.map((entry) => ({ ...entry, ...keyFacts })), describe: (entry, full) => review(session, opened, content, { entry, full }) }],
+    [{ key: request.key, entries: batch.map((entry) => ({ ...entry, ...keyFacts })), notable: described?.notable,
+      describe: (entry, full) => review(session, opened, content, { entry, full }) }],
     (result) => (result && copies ? copies.show(result) : judge()));
 
   let unsettled = warnings;
   /** A copy of the signed bytes themselves does not show what they stand for. */
   let literal = false;
-  const warned = h('div');
+  const [warned, pointer] = [h('div'), h('div')];
   const named = h('div');
   const decision = decisionCard({ parts: [part], noun: 'request', headline, acting, warnings: () => unsettled, onView: standing.show });
   /** @type {Match} */
@@ -73,7 +75,9 @@ export async function sheet({ session, signal, reload }, part, acting, broken = 
   const onMatch = (found, confirmed) => {
     match = found;
     fill(named, !batch && fileCard(file, confirmed));
-    unsettled = warnings.filter((warning) => match !== 'matches' || literal || !ASKS_FOR_COPY.test(warning));
+    const compared = match === 'matches' ? !literal : match === 'differs' && list;
+    unsettled = [...(list?.warnings() ?? []), ...warnings.filter((warning) => !compared || !ASKS_FOR_COPY.test(warning))];
+    fill(pointer, warningCount(unsettled));
     fill(warned, warningList(unsettled));
     judge();
   };
@@ -110,20 +114,23 @@ export async function sheet({ session, signal, reload }, part, acting, broken = 
     compare: list?.compare ?? (csr ? csrCopy(judgeCsr, single) : single), forget: list?.forget,
     several: Boolean(batch), csr, spoken: request.size < 0 ? request : null, onMatch, signal,
   });
-  // A file in a format, or a list of files, is judged by its copy more than by the signed bytes.
-  const copyFirst = Boolean(file.format || batch);
+  // A file in a format is judged by its copy more than by the signed bytes.
+  const copyFirst = Boolean(file.format);
+  const origin = [jobCard(opened.job), linksCard(opened)];
   const page = h('div', { class: 'stack' }, back(),
     pageHead(safeText(headline), [
       request.purpose === 'document' && !headline.includes(file.name) && [safeText(file.name), ' · '],
       askedLine([opened])]),
     broken && !isOver(opened.view) && notice('bad', 'This batch is named as part of a release that fails its check',
       h('p', {}, safeText(sentence(broken)), '. If that lasts, refuse it, and have the requester ask again.'), button('Check again', reload)),
-    standing.notices, warned,
+    standing.notices, !list && warned,
     h('div', { class: 'split sheet' },
-      h('div', { class: 'stack' }, noteCard(opened), named, copyFirst && copies?.element, jobCard(opened.job), linksCard(opened), standing.comments,
+      h('div', { class: 'stack' },
+        list ? [summaryCard(opened, pointer, copies?.element, list.summary), warned] : [noteCard(opened), named, copyFirst && copies?.element, origin],
+        standing.comments,
         card(null, h('div', { class: 'row between' }, h('h2', {}, safeText(sentence(described?.title ?? 'The document'))),
           content && downloadLink(request.name, content, signal)), problem, body),
-        !copyFirst && copies?.element),
+        list ? origin : !copyFirst && copies?.element),
       h('div', { class: 'stack' }, decision.element, standing.claims),
       card('Verified in this page', checks(ring, [opened], described), folded('Digest and other signed details', signedFacts(ring, opened)))));
   return page;

@@ -59,6 +59,7 @@ record Rendering(VerifiedRecords records, int maxBytes) {
    * @param shown true if the review, or all of a plain text, gives the whole meaning of the bytes
    * @param needed the least that an approval must state to have seen, for the key to count it
    * @param fingerprints the key's in OpenPGP, if the page asks for them
+   * @param notable the slots of a batch whose enclosed bytes mean more than plain text or data
    */
   private record Sheet(
       String kind,
@@ -72,7 +73,8 @@ record Rendering(VerifiedRecords records, int maxBytes) {
       boolean copyMatches,
       boolean shown,
       String needed,
-      List<String> fingerprints) {}
+      List<String> fingerprints,
+      List<Integer> notable) {}
 
   private record Listing(String ring, long current, List<History.Entry> records) {}
 
@@ -130,7 +132,24 @@ record Rendering(VerifiedRecords records, int maxBytes) {
             csr.isPresent(),
             content.isPresent() && isShown(ring, signed, content.get(), posted, shown),
             Comparison.of(ring, signed, content).needed().label(),
-            key.isPresent() ? keys.fingerprints(ring, key.get(), call) : List.of()));
+            key.isPresent() ? keys.fingerprints(ring, key.get(), call) : List.of(),
+            content
+                .filter(
+                    any -> Mandate.isMandate(signed.request()) && posted.count("entry").isEmpty())
+                .map(bytes -> notable(ring, Mandate.of(signed, bytes)))
+                .orElse(List.of())));
+  }
+
+  /** Spares the page a call for each entry, each of which would carry the whole list. */
+  private static List<Integer> notable(Ring ring, Mandate mandate) {
+    List<Integer> slots = new ArrayList<>();
+    for (int slot = 0; slot < mandate.entries().size(); slot++) {
+      Review one = entry(ring, mandate, slot, /* full= */ false);
+      if (!one.warnings().isEmpty() || !List.of("text", "binary", "unseen").contains(one.kind())) {
+        slots.add(slot);
+      }
+    }
+    return slots;
   }
 
   /** The page unfolds plain text by itself. It asks again for any other review that is cut. */

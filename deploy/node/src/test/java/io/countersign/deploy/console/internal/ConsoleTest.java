@@ -18,6 +18,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.testing.TestEvidence;
 import io.countersign.protocol.testing.TestMandates;
@@ -36,6 +37,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -242,6 +244,32 @@ class ConsoleTest {
     assertThat(entry.path("kind").asText()).isEqualTo("unseen");
     assertThat(code(post("/api/review", Map.of("request", signed, "content", list, "entry", 2))))
         .isEqualTo("call");
+  }
+
+  @Test
+  void namesTheNotableEntriesOfTheLargestBatchInOneCall() throws Exception {
+    List<Batch.Entry> entries = new ArrayList<>();
+    String alg = request().request().alg();
+    for (int slot = 0; slot < Batch.MAX_ENTRIES; slot++) {
+      String text = (slot == 700 ? "\u202e" : "") + "line\n".repeat(90);
+      Octets bytes = Octets.of(text.getBytes(UTF_8));
+      entries.add(
+          new Batch.Entry(
+              "n".repeat(250) + slot,
+              "document",
+              alg,
+              bytes.length(),
+              bytes.sha256().hex(),
+              bytes));
+    }
+    Mandate batch = new TestMandates(MADE, Instant.now()).of(Batch.PURPOSE, Batch.of(entries));
+    assertThat(batch.content().length()).isGreaterThan(1_000_000);
+    String list = encoded(batch.content().toByteArray());
+    JsonNode review =
+        post(
+            "/api/review",
+            Map.of("request", batch.parent().jws().text(), "content", list, "full", true));
+    assertThat(review.path("notable")).extracting(JsonNode::asInt).containsExactly(700);
   }
 
   @Test
