@@ -56,6 +56,8 @@ test('awkward strings stay text on the sheet', async () => {
 
   const names = AWKWARD.filter(isName);
   await open(ring.ask('batch', ...batchOf(names.map((name) => [name, name]))));
+  await page.getByText('not yet compared').click();
+  await page.locator('.folded > * .entries').waitFor();
   await requireText('.entries strong', names);
 });
 

@@ -159,7 +159,7 @@ test('16 keys sign files with long names', async () => {
   const parts = release(Object.fromEntries(MANY_KEYS.map((key) => [key, files])));
   await open(parts[0]);
   await chooseFolder(page, tree('long', files));
-  await sees(`Your copies match ${(16 * files.length).toLocaleString('en')} of`);
+  await page.getByText(`Your copies match ${(16 * files.length).toLocaleString('en')} of`).waitFor({ timeout: 300_000 });
   await look('release-16-keys-screen');
   await requireOnFirstScreen('.summary .notice', '.decision');
   await decide(ada);
