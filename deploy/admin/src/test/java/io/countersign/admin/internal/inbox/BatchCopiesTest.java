@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.countersign.admin.AdminException;
 import io.countersign.client.FileFormat;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.KeyFacts;
@@ -34,6 +35,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -209,6 +211,25 @@ class BatchCopiesTest {
     assertThat(summary.exceptions()).filteredOn("  | last"::equals).hasSize(30);
     assertThat(BatchSummary.of(MADE.ring(), MAKE.batch("a", "b"), Map.of()).unseen())
         .containsExactly("a", "b");
+  }
+
+  /** The trusted comments of minisign are a release of their own. */
+  @Test
+  void theSummaryCountsMatchingComments() {
+    var match =
+        new CopyComparison(
+            CopyComparison.Verdict.MATCHES,
+            "minisign",
+            "",
+            List.of(),
+            Prepared.COMMENT_PART,
+            Optional.empty());
+
+    BatchSummary summary =
+        BatchSummary.of(MADE.ring(), MAKE.batch("a", "b"), Map.of(0, match, 1, match));
+
+    assertThat(summary.files()).isEqualTo(2);
+    assertThat(summary.matched()).isEqualTo(2);
   }
 
   private String verdict(boolean signedPaths, Map<String, String> asked, Map<String, String> copies)

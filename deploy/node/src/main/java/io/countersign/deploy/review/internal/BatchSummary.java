@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * Summarizes a batch for one screen: counts the ordinary entries, and keeps all warnings and
  * exceptions. All text is safe to display.
  *
- * @param files the number of entries, without minisign's comments that match
+ * @param files the number of entries
  * @param matched how many of them match the approver's copies
  * @param unseen the names of those that neither match nor are shown
  * @param byPath true if every entry has a signed path
@@ -50,8 +50,6 @@ public record BatchSummary(
     Map<String, List<String>> warned = new LinkedHashMap<>();
     List<String> exceptions = new ArrayList<>();
     List<String> unseen = new ArrayList<>();
-    int files = 0;
-    int matched = 0;
     for (int slot = 0; slot < entries.size(); slot++) {
       SigningRequest entry = batch.entries().get(slot);
       Optional<Octets> bytes = entries.get(slot).enclosed();
@@ -77,10 +75,6 @@ public record BatchSummary(
         unseen.add(name);
       }
       formats.merge(format(claim), 1, Integer::sum);
-      if (!comment) {
-        files++;
-        matched += matches ? 1 : 0;
-      }
     }
     List<String> warnings = new ArrayList<>();
     // Without copies, a warning about a format holds for each of its files.
@@ -89,8 +83,8 @@ public record BatchSummary(
             warnings.add(
                 (confirmed.isEmpty() ? some(names) : String.join(", ", names)) + ": " + text));
     return new BatchSummary(
-        files,
-        matched,
+        entries.size(),
+        confirmed.size(),
         unseen,
         batch.entries().stream().allMatch(entry -> SignedPath.of(entry).isPresent()),
         formats.entrySet().stream()
