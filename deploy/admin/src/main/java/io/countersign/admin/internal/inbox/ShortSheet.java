@@ -57,6 +57,11 @@ public record ShortSheet(Headline headline, List<Sheet> batches, List<String> re
     List<String> lines = new ArrayList<>();
     if (lines().size() > SCREEN_ROWS) {
       lines.addAll(headline.rows());
+      // A long text must not scroll away that a batch also holds, say, a certificate.
+      batches.stream()
+          .filter(batch -> !batch.headline().equals(headline) && !exceptions(batch).isEmpty())
+          .map(batch -> new Headline("Key " + batch.summary().key(), batch.headline().sentence()))
+          .forEach(one -> lines.addAll(one.rows()));
       lines.add("The sheet is longer than a screen: read it from its top.");
     }
     lines.addAll(

@@ -210,6 +210,28 @@ class ReleaseSheetTest {
   }
 
   @Test
+  void aLongTextCannotScrollABatchsHeadlineAwayFromTheQuestion() throws Exception {
+    String text = "line\n".repeat(50);
+    TestMandates.Draft draft = batch("main", "a", "one");
+    var entry =
+        new Batch.Entry(
+            "notes",
+            "document",
+            draft.request().alg(),
+            text.length(),
+            hash(text),
+            TestMandates.content(text));
+    draft.content = Batch.of(List.of(entry)).encode();
+    lists.put(draft.request().digest(), draft.content);
+    var release = (ReleaseBatches) select(offer(release("", draft)).get(0));
+
+    var sheet = release.read(new DocumentCheck(dist.toString(), false, true));
+
+    assertThat(sheet.shortForm().orElseThrow().confirmation())
+        .anyMatch(line -> line.startsWith("Key main: sign") && line.contains("notes"));
+  }
+
+  @Test
   void offersAReleaseOnceAndNeverChoosesUnasked() throws Exception {
     List<SignedRequest> parts = offer(twoBatches());
     Map<String, String> waiting = InboxListing.fetch(ada, false, Listener.SILENT).choices();
