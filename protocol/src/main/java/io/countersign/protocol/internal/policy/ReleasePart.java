@@ -117,7 +117,8 @@ public record ReleasePart(String release, int position, int count, String after)
     return of(batch.request()).orElseThrow();
   }
 
-  private static List<Object> origin(SignedRequest batch) {
+  /** Returns the requester, note and CI run, which all batches of a release share. */
+  public static List<Object> origin(SignedRequest batch) {
     // Any job of the run may finish a release that another began.
     Map<String, String> run = new HashMap<>(JobFacts.facts(batch));
     run.remove(JobFacts.REUSABLE_WORKFLOW);

@@ -2,7 +2,6 @@ package io.countersign.deploy.review.internal;
 
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.SignedRequest;
-import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -89,17 +88,10 @@ public record Release(List<SignedRequest> parts, List<String> warnings) {
    * Returns a value that is equal for the batches of a release; empty if the request claims none.
    */
   public static Optional<List<Object>> group(SignedRequest signed) {
-    SigningRequest request = signed.request();
-    return ReleasePart.of(request)
+    return ReleasePart.of(signed.request())
         .map(
             part ->
-                List.of(
-                    part.release(),
-                    part.count(),
-                    part.after(),
-                    request.requester(),
-                    request.note(),
-                    JobFacts.facts(signed)));
+                List.of(part.release(), part.count(), part.after(), ReleasePart.origin(signed)));
   }
 
   /** Returns the place that a batch claims. */
