@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  */
 public final class ListFindings {
   private static final int EXAMPLES = 3;
-  private static final String WARNING = "warning: ";
+  static final String WARNING = "warning: ";
 
   private final ListedFiles files;
   private final SigningList list;

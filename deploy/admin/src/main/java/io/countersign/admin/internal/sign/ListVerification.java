@@ -49,14 +49,16 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
    * @param batches the release's, in order; none after a failure
    * @param failure that of the first file, or else of the whole; empty if all is good
    * @param findings the printable lines of {@link ListFindings}, rejections first
+   * @param stale true if a signature, checksum or index does not fit a signed copy
    */
   public record Result(
       List<Checked> files,
       List<SignedRequest> batches,
       Optional<AdminException> failure,
-      List<String> findings) {
+      List<String> findings,
+      boolean stale) {
     Result(List<Checked> files, List<SignedRequest> batches, Optional<AdminException> failure) {
-      this(files, batches, failure, List.of());
+      this(files, batches, failure, List.of(), false);
     }
 
     /** Returns the release's id; empty after a failure. */
@@ -72,13 +74,20 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
     Result signed = signatures();
     ListFindings findings = new ListFindings(files);
     List<String> rejections = findings.rejections();
-    List<String> lines = Stream.concat(rejections.stream(), findings.warnings().stream()).toList();
-    if (signed.failure().isPresent() || rejections.isEmpty()) {
-      return new Result(signed.files(), signed.batches(), signed.failure(), lines);
+    boolean stale = !rejections.isEmpty();
+    // A list without signed paths may be that of an earlier release, whose jobs must keep passing.
+    boolean strict = files.list().signedPaths();
+    List<String> lines =
+        Stream.concat(
+                rejections.stream().map(line -> strict ? line : ListFindings.WARNING + line),
+                findings.warnings().stream())
+            .toList();
+    if (signed.failure().isPresent() || !stale || !strict) {
+      return new Result(signed.files(), signed.batches(), signed.failure(), lines, stale);
     }
     AdminException rejected =
         new VerificationException(Kind.ALTERED, "NOT ACCEPTED: " + String.join("; ", rejections));
-    return new Result(signed.files(), List.of(), Optional.of(rejected), lines);
+    return new Result(signed.files(), List.of(), Optional.of(rejected), lines, stale);
   }
 
   /** Checks every file, also after one has failed. */
