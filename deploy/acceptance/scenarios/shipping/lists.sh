@@ -4,7 +4,7 @@ mkdir -p dist/{x86,arm}
 for arch in x86 arm; do echo "for $arch" >dist/$arch/app.tar; done
 echo theirs >dist/arm/vendor.tar
 cat >signing.conf <<END
-from = dist, signed-paths = true, except = "**/vendor.tar", console = "https://console.example.org"
+from = dist, signed-paths = true, one-evidence-file = true, except = "**/vendor.tar", console = "https://console.example.org"
 sign = [
   { files = "**/*.tar", as = openpgp, key = release }
   { files = "**/*.tar", as = minisign, key = ed }
@@ -27,6 +27,8 @@ must sq verify --signer-cert "$work/release.asc" --detached signed/x86/app.tar.a
 verify=(cs verify --list signing.conf --ring "$people/ring.connection")
 says 0 'is whole' "${verify[@]}" --require tag=v1.0
 says 14 '3 of 5 signatures failed' "${verify[@]}" --require approvers=2
+must cs audit evidence signed/x86/app.tar.asc evidence/signing.conf.evidence -o one.evidence
+must cs verify dist/x86/app.tar signed/x86/app.tar.asc --evidence one.evidence
 
 mv signed first
 RUN=71 must "${sign[@]}" --wait "$limit"
@@ -37,3 +39,21 @@ RUN=72 says '[45]' 'stays open' "${sign[@]}" --force --wait 0
 must at pia refuse "$(for_people)" --reason 'not this tag'
 for _ in pending lost; do RUN=72 says 3 'not this tag' "${sign[@]}" --force --wait 0; done
 finished key settings release --no-veto --yes
+
+# A detached signature of a program that the same list changes is a warning, and with signed paths a failure.
+install -D -t programs "$root/deploy/admin/src/test/resources/io/countersign/client/internal/formats/app.exe"
+cat >stale.conf <<END
+from = programs
+sign = [ { files = app.exe, as = authenticode, key = main, certificate = "$work/main.crt" }, { files = app.exe, key = main } ]
+END
+says 0 'warning: .*app.exe.sig will not fit' cs sign --list stale.conf --wait "$limit"
+says 0 'do NOT fit the signed copies' cs verify --list stale.conf
+echo 'signed-paths = true' >>stale.conf
+must cs sign --list stale.conf --force --wait "$limit"
+says 6 'app.exe.sig will not fit' cs verify --list stale.conf
+
+# The evidence binds a file to its directory.
+echo 'from = dist, signed-paths = true, sign = [ { files = "*/vendor.tar", key = main } ]' >moved.conf
+must cs sign --list moved.conf --wait "$limit"
+for name in dist signed evidence; do mv $name/arm $name/riscv; done
+says 6 'approved under the path arm/vendor.tar' cs verify --list moved.conf
