@@ -19,6 +19,7 @@ odd_file="-a \$(id) 'é' ##[error]&.tar.gz"
 wrong_hash=$(sha256sum <<<other | cut -c1-64)
 
 countersign() { cs "$@"; }
+at_terminal() { SHELL=/bin/bash script --quiet --return --command "$(printf '%q ' "$countersign" "$@")" /dev/null; }
 # follow HEADING [SED_SCRIPT]: runs one section of the guide.
 follow() {
   sed -n "/^## $1/,/^## /p" "$guide" | sed "${2:-}" >"$work/$1"
@@ -109,7 +110,7 @@ take() { rm -rf "${@##*/}" && cp -r "$@" .; }
 # approve_release FILE: both people approve the request that the file links to.
 approve_release() {
   id=$(grep -oP -m 1 '"https://console.example.org/#/request/\K[0-9a-f]{64}' "$1") || fail "no link: $(excerpt "$1")"
-  follow Approve
+  follow Approve 's/countersign approve/at_terminal approve/'
 }
 approve_indexes() {
   id=$(cs inbox --card ada.card | awk '$2 == "open" { print $1 }')
