@@ -119,7 +119,7 @@ class PackagedLauncherTest {
   void aListAndItsCopyCountByTheSizeOfTheirDirectory() throws Exception {
     Path dist = Files.createDirectory(home.resolve("dist"));
     Path list = Files.writeString(home.resolve("signing.conf"), "from = \"" + dist + "\"\r\n");
-    for (int size : List.of(100, 17 << 20)) {
+    for (int size : List.of(100, 65 << 20)) {
       byte[] incompressible = new byte[size];
       new Random(1).nextBytes(incompressible);
       Files.write(dist.resolve("file"), incompressible);
