@@ -143,10 +143,13 @@ class MembershipTest {
               assertThat(part.guard()).as("a ring without heartbeat sources").isEmpty();
             });
     install("--api", TestRing.COORDINATOR + "=b.example:9443");
-    assertThat(folder().node("crypto").config())
-        .content()
-        .contains("b.example")
-        .doesNotContain("8443");
+    assertThat(NodeConfigReader.read(folder().node("crypto").config()).part())
+        .isInstanceOfSatisfying(
+            NodeConfig.ServicePart.class,
+            part ->
+                assertThat(part.api())
+                    .extracting(one -> one.api().toString())
+                    .containsExactly("b.example:9443"));
 
     JoinRequest second = newcomer("second", Role.SERVICE, "c.example:7000", "");
     change = RingChange.of(ring).put(second.party());
