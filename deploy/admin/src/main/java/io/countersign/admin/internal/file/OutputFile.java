@@ -97,8 +97,7 @@ public final class OutputFile {
    */
   public static String derived(String name) {
     if (Files.isSymbolicLink(Path.of(name))) {
-      throw new AdminException(
-          Reason.LOCAL, name + " is a symbolic link: remove it");
+      throw new AdminException(Reason.LOCAL, name + " is a symbolic link: remove it");
     }
     return name;
   }
@@ -246,7 +245,9 @@ public final class OutputFile {
           Reason.LOCAL,
           name
               + " exists with different content and was not changed; "
-              + (existing == Existing.KEEP ? "move it away, or name another output" : "move it away, or use --force"));
+              + (existing == Existing.KEEP
+                  ? "move it away, or name another output"
+                  : "move it away, or use --force"));
     }
   }
 
