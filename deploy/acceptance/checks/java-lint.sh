@@ -6,7 +6,7 @@
 # --list prints the sources that they would read.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
-passed=f449395e8461b8a124dc390d23c42a0b5807f2b5
+passed=50a101935e3198f1cb844a0541eb9c266db6dc89
 
 has_passed_commit() { git cat-file -e "$passed^{commit}" 2>/dev/null || git fetch --quiet origin "$passed"; }
 files() { git -c core.quotePath=false ls-files --cached --others --exclude-standard -- "$@"; }
