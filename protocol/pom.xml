@@ -110,14 +110,15 @@
                   </excludedClasses>
                   <targetTests>
                     <param>io.countersign.protocol.thresholdrsa.*Test</param>
+                    <param>io.countersign.protocol.thresholdrsa.*IT</param>
                   </targetTests>
                   <excludedTestClasses>
                     <param>io.countersign.protocol.thresholdrsa.CapsuleTest</param>
-                    <param>io.countersign.protocol.thresholdrsa.LawsTest</param>
+                    <param>io.countersign.protocol.thresholdrsa.LawsIT</param>
                     <param>io.countersign.protocol.thresholdrsa.ParallelVectorsTest</param>
-                    <param>io.countersign.protocol.thresholdrsa.ProofVectorsTest</param>
-                    <param>io.countersign.protocol.thresholdrsa.SerialVectorsTest</param>
-                    <param>io.countersign.protocol.thresholdrsa.ThresholdRsaArchitectureTest</param>
+                    <param>io.countersign.protocol.thresholdrsa.ProofVectorsIT</param>
+                    <param>io.countersign.protocol.thresholdrsa.SerialVectorsIT</param>
+                    <param>io.countersign.protocol.thresholdrsa.ThresholdRsaArchitectureIT</param>
                   </excludedTestClasses>
                 </configuration>
               </execution>
@@ -140,6 +141,7 @@
                   </targetClasses>
                   <targetTests>
                     <param>io.countersign.protocol.thresholdrsa.Reshar*Test</param>
+                    <param>io.countersign.protocol.thresholdrsa.Reshar*IT</param>
                     <param>io.countersign.protocol.thresholdrsa.CapsuleTest</param>
                     <param>io.countersign.protocol.reshare.*Test</param>
                     <param>io.countersign.protocol.internal.unwrap.*Test</param>

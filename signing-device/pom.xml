@@ -74,12 +74,13 @@
                   </targetClasses>
                   <targetTests>
                     <param>io.countersign.device.AlgorithmTest</param>
-                    <param>io.countersign.device.AutomaticRecordDeviceTest</param>
-                    <param>io.countersign.device.ChainTest</param>
+                    <param>io.countersign.device.AutomaticRecordDeviceIT</param>
+                    <param>io.countersign.device.ChainIT</param>
                     <param>io.countersign.device.DelegationDeviceTest</param>
                     <param>io.countersign.device.DeviceCoreTest</param>
                     <param>io.countersign.device.ExpiredCardsTest</param>
                     <param>io.countersign.device.*CheckTest</param>
+                    <param>io.countersign.device.*CheckIT</param>
                     <param>io.countersign.device.KeyLimitsDeviceTest</param>
                     <param>io.countersign.device.MandateDeviceTest</param>
                     <param>io.countersign.device.MessageValidatorTest</param>
@@ -91,7 +92,7 @@
                     <param>io.countersign.device.RevocationTest</param>
                   </targetTests>
                   <excludedTestClasses>
-                    <param>io.countersign.device.ForwardingCheckTest</param>
+                    <param>io.countersign.device.ForwardingCheckIT</param>
                   </excludedTestClasses>
                 </configuration>
               </execution>

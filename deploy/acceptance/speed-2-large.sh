@@ -5,11 +5,11 @@
 java "-Dcountersign.full=$([ "${FULL:-}" = 1 ] && echo true || echo false)" -Xmx2g -cp "$(test_classpath)" io.countersign.deploy.planted.RunTests \
   io.countersign.protocol.thresholdrsa.VectorFilesTest \
   io.countersign.protocol.thresholdrsa.ParallelVectorsTest \
-  io.countersign.protocol.thresholdrsa.ProofVectorsTest \
+  io.countersign.protocol.thresholdrsa.ProofVectorsIT \
   io.countersign.protocol.thresholdrsa.RecordVectorsTest \
   io.countersign.protocol.thresholdrsa.PolynomialTest \
-  io.countersign.coordinator.LargeRingTest \
-  io.countersign.deploy.ring.LargeRingTest
+  io.countersign.coordinator.LargeRingIT \
+  io.countersign.deploy.ring.LargeRingIT
 [ "${FULL:-}" = 1 ] || exit 0
 {
   printf 'version = 1, ring = many, lead = d1, requesters = [ operator ]\ncoordinators = [ { name = hub, address = "h:1", api = "h:2" } ]\n'

@@ -3,7 +3,7 @@
 . "$(dirname "$0")/lib.sh"
 java -cp "$(test_classpath)" -Dcountersign.ci=true io.countersign.deploy.planted.RunTests \
   io.countersign.protocol.engine.EnginesTest \
-  io.countersign.protocol.engine.DifferentialTest \
+  io.countersign.protocol.engine.DifferentialIT \
   io.countersign.protocol.engine.RefusalTest
 for engine in openssl conscrypt java; do
   "$countersign" bench primitives --engine "$engine" --bits 2048 --rounds 1 >/dev/null || fail "engine $engine cannot be used here, so it was not compared"

@@ -148,6 +148,7 @@
                   </targetClasses>
                   <targetTests>
                     <param>io.countersign.deploy.review.internal.Copy*Test</param>
+                    <param>io.countersign.deploy.review.internal.Copy*IT</param>
                   </targetTests>
                 </configuration>
               </execution>

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Records a release's Java API, commands and OpenAPI files in its directory of the test resources: RELEASES=FOLDER freeze-interfaces.sh VERSION
-# FOLDER/VERSION is a built checkout of the release. A file that is there already stays. ReleasedApiTest and ReleasedInterfaceTest read them.
+# FOLDER/VERSION is a built checkout of the release. A file that is there already stays. ReleasedApiIT and ReleasedInterfaceIT read them.
 set -euo pipefail
 # shellcheck source=deploy/acceptance/library/releases.sh
 . "$(dirname "$0")/../library/releases.sh"

@@ -1,4 +1,4 @@
-// The requests, files and verdicts that CopyComparisonTest and DishonestRequesterTest froze.
+// The requests, files and verdicts that CopyComparisonIT and DishonestRequesterIT froze.
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 

@@ -1,4 +1,4 @@
-// The page must judge each copy as the terminal does. CopyComparisonTest froze the requests, which the real formats made.
+// The page must judge each copy as the terminal does. CopyComparisonIT froze the requests, which the real formats made.
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';

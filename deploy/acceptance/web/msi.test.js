@@ -1,4 +1,4 @@
-// The page must refuse the data that an MSI can hide from its signature, as AuthenticodeTest demands of the terminal.
+// The page must refuse the data that an MSI can hide from its signature, as AuthenticodeIT demands of the terminal.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';

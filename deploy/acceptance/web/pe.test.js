@@ -1,4 +1,4 @@
-// The page must cover the same bytes of an edited program as AuthenticodeTest demands of the terminal.
+// The page must cover the same bytes of an edited program as AuthenticodeIT demands of the terminal.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';

@@ -1,4 +1,4 @@
-// The inputs and results that PageVectorsTest froze, and a mock coordinator that serves them.
+// The inputs and results that PageVectorsIT froze, and a mock coordinator that serves them.
 import { createPrivateKey, sign } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';

@@ -72,7 +72,7 @@ final class DeviceCode {
   /** Returns the main class, and the classes that libraries load by name. */
   private static List<String> roots() {
     List<String> roots = new ArrayList<>(List.of(Main.class.getName()));
-    for (String module : ArchitectureTest.MODULES) {
+    for (String module : ArchitectureIT.MODULES) {
       Path resources = ROOT.resolve(module + "/src/main/resources");
       Path defaults = resources.resolve("reference.conf");
       // AkkaClassLoader hides the coordinator's defaults from all other nodes.

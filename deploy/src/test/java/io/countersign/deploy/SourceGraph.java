@@ -65,7 +65,7 @@ final class SourceGraph {
 
   private static Map<String, Source> read() {
     Map<String, List<JavaClass>> files =
-        ArchitectureTest.CLASSES.stream()
+        ArchitectureIT.CLASSES.stream()
             .filter(type -> !type.getSimpleName().equals("package-info"))
             .collect(Collectors.groupingBy(SourceGraph::topLevel));
     Map<String, Source> sources = new TreeMap<>();
@@ -75,7 +75,7 @@ final class SourceGraph {
 
   private static Source source(String name, List<JavaClass> types) {
     String module =
-        ArchitectureTest.MODULES.stream()
+        ArchitectureIT.MODULES.stream()
             .filter(one -> Files.exists(path(one, name)))
             .findFirst()
             .orElseThrow(() -> new AssertionError(name + " has no source file: run mvn clean"));

@@ -252,7 +252,7 @@ final class ApiFixture {
       request.header("Authorization", "Bearer " + token);
     }
     return HttpClient.newBuilder()
-        .sslContext(HttpApiTest.withoutCertificate(made))
+        .sslContext(HttpApiIT.withoutCertificate(made))
         .build()
         .send(request.build(), BodyHandlers.ofString());
   }

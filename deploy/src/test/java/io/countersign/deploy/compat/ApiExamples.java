@@ -3,7 +3,7 @@ package io.countersign.deploy.compat;
 import java.io.IOException;
 import java.util.List;
 
-/** Types that {@link ReleasedApiTest} takes as earlier and later versions of each other. */
+/** Types that {@link ReleasedApiIT} takes as earlier and later versions of each other. */
 public final class ApiExamples {
   private ApiExamples() {}
 

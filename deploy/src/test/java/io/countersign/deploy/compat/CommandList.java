@@ -10,7 +10,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * The commands and options of the build on the class path, one per line. Run against a release, it
- * writes the {@code commands.txt} that {@link ReleasedInterfaceTest} holds later builds to.
+ * writes the {@code commands.txt} that {@link ReleasedInterfaceIT} holds later builds to.
  */
 public final class CommandList {
   private CommandList() {}

@@ -65,7 +65,7 @@ final class ServedRing implements AutoCloseable {
             files,
             files.newLogs("logs"),
             List::of,
-            LargeRingTest.unhurried(),
+            LargeRingIT.unhurried(),
             Optional.empty(),
             Set.of());
     ActorRef<RingOfActors.Message> ring = kit.spawn(RingOfActors.create(plan, events.ref()));

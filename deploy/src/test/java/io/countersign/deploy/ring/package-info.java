@@ -1,6 +1,6 @@
 /**
  * Tests that run a whole ring as actors in one ActorTestKit. {@code LostNodeTest} loses a node at
- * each message of a request, using {@code RingOfActors}; {@code LargeRingTest} runs large rings.
+ * each message of a request, using {@code RingOfActors}; {@code LargeRingIT} runs large rings.
  */
 @NullMarked
 package io.countersign.deploy.ring;

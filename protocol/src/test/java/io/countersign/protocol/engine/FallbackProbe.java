@@ -3,7 +3,7 @@ package io.countersign.protocol.engine;
 import java.math.BigInteger;
 import java.util.Arrays;
 
-/** Prints which engines this process uses, for {@link FallbackTest}. */
+/** Prints which engines this process uses, for {@link FallbackIT}. */
 final class FallbackProbe {
   private FallbackProbe() {}
 

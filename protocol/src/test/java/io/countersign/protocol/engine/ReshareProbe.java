@@ -20,7 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A child process whose memory {@link ReshareEraseTest} scans. It refreshes a 2-of-2 key as both
+ * A child process whose memory {@link ReshareEraseIT} scans. It refreshes a 2-of-2 key as both
  * sources and as target 1, stores each secret in a share file so that the test can look for it,
  * erases them all and prints {@code closed}.
  */

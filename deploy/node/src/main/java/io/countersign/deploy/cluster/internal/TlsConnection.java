@@ -15,7 +15,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * <p>Artery owns its listening socket and offers no way to count or close connections. Its only
  * hook is the factory of the {@code SSLEngine}, which the connection's actor calls from its
  * constructor, so the handle is taken there. This relies on internals of Akka 2.8.5; {@code
- * ClusterPortTest} fails if they change.
+ * ClusterPortIT} fails if they change.
  */
 public final class TlsConnection {
   /** The actor's input from the network. */

@@ -40,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests what a {@link CopyComparison} tells the approver besides its verdict. {@link
- * CopyComparisonTest} has the verdicts for each format.
+ * CopyComparisonIT} has the verdicts for each format.
  */
 class CopyExplanationTest {
   private static final PublicKey KEY = InsecureCards.next().getPublic();

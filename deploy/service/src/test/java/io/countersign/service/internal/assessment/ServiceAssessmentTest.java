@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The findings that {@code ServiceLivesTest} does not reach. */
+/** The findings that {@code ServiceLivesIT} does not reach. */
 class ServiceAssessmentTest {
   private static final StoreFacts WHOLE =
       new StoreFacts(

@@ -1,0 +1,583 @@
+package io.countersign.deploy.cli.internal.inbox;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.inbox.Approver;
+import io.countersign.admin.internal.inbox.DocumentCheck;
+import io.countersign.admin.internal.inbox.InboxListing;
+import io.countersign.admin.internal.inbox.ReleaseApproval;
+import io.countersign.admin.internal.inbox.ReleaseBatches;
+import io.countersign.admin.internal.inbox.ReleaseDecision;
+import io.countersign.admin.internal.inbox.Selection;
+import io.countersign.agent.ApproverCard;
+import io.countersign.agent.internal.CardLocation;
+import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.coordinator.internal.request.ReleaseView;
+import io.countersign.deploy.cli.CountersignCommand;
+import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.client.internal.CardConnection;
+import io.countersign.deploy.config.ClientConfig;
+import io.countersign.deploy.config.internal.ConnectionFile;
+import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.review.internal.Release;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.request.Batch;
+import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.policy.ReleasePart;
+import io.countersign.protocol.testing.FurtherKey;
+import io.countersign.protocol.testing.TestDelegation;
+import io.countersign.protocol.testing.TestMandates;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Ada decides on releases of a requester who may lie. She approves for main, and not for code. */
+class ReleaseSheetIT {
+  private static final TestRing MADE = TestRing.shared(2, 3, 2, 2);
+  private static final TestPeople PEOPLE = new TestPeople(MADE);
+  private static final Ring RING = MADE.freshRing();
+  private static final List<String> RECORDS = new ArrayList<>(List.of(MADE.text()));
+
+  @TempDir private static Path cards;
+  private static ApproverCard card;
+
+  @TempDir private Path home;
+  @TempDir private Path dist;
+  private FakeCoordinator server;
+  private Approver ada;
+  private final TestMandates mandates = new TestMandates(MADE, Instant.now());
+  private final Map<String, Octets> lists = new HashMap<>();
+
+  @BeforeAll
+  static void enrol() throws IOException {
+    DurableFiles.create(cards.resolve("pin"), "correct horse".getBytes(StandardCharsets.UTF_8));
+    card = CardLocation.of(cards.resolve("ada.card")).create("ada", "correct horse".toCharArray());
+    EnrolmentFile enrolment = EnrolmentFile.signedBy(card, List.of(), Instant.now());
+    RingChange change = PEOPLE.handOver(RING, "bob", "cy");
+    long end = Instant.now().plus(Duration.ofDays(100)).getEpochSecond();
+    for (String device : List.of("device-1", "device-2", "device-3")) {
+      change.put(
+          new RingRecord.AgentEntry(
+              "ada",
+              device,
+              "",
+              enrolment.enrolment().userKey(),
+              end,
+              false,
+              List.of(RingRecord.SWA, "main")));
+    }
+    change.policy(policy -> policy.with(new AccessPolicy.Person("ada", "", "", enrolment.jws())));
+    RECORDS.add(PEOPLE.take(RING, change));
+    RECORDS.add(
+        PEOPLE.take(
+            RING,
+            FurtherKey.of(RING, "code", "document")
+                .addedTo(MADE, RING, List.of("bob", "cy"), MADE.identity(TestRing.REQUESTER))));
+  }
+
+  @AfterAll
+  static void closeCard() {
+    card.close();
+  }
+
+  @BeforeEach
+  void serve() throws Exception {
+    server = new FakeCoordinator(MADE.tls(TestRing.COORDINATOR), RECORDS);
+    server.put("/v1/inbox/delegations", new DelegationView.Listing(List.of()));
+    ConnectionFile file =
+        ConnectionFile.of(
+            RING, List.of(new ClientConfig.Coordinator(TestRing.COORDINATOR, server.api())));
+    Files.writeString(home.resolve("ring.connection"), file.text());
+    ada = Approver.over(new CardConnection(file, home.resolve("records"), card, text -> {}), card);
+  }
+
+  @AfterEach
+  void stop() {
+    server.close();
+  }
+
+  @Test
+  void isOneEntryOneSheetAndOneCommand() throws Exception {
+    List<SignedRequest> parts =
+        offer(release("", batch("main", "a", "Notes"), batch("main", "b", "two")));
+
+    assertThat(inbox())
+        .singleElement()
+        .asString()
+        .startsWith(id(parts.get(0)))
+        .contains("Release: files from operator, 2 batches");
+    assertThat(sheet(parts.get(1)))
+        .startsWith("Release: files from operator")
+        .containsSubsequence("1. a", "| Notes", "1. b")
+        .containsOnlyOnce("awaited ");
+    assertThat(run("approve", id(parts.get(1)), "--document", dist.toString(), "--format", "json"))
+        .isZero();
+    assertThat(approved()).containsExactly(id(parts.get(0)), id(parts.get(1)));
+  }
+
+  @Test
+  void theShortFormLeadsWithTheVerdictAndCountsWhatMatches() throws Exception {
+    var release = (ReleaseBatches) select(offer(twoBatches()).get(0));
+
+    assertThat(
+            release
+                .read(new DocumentCheck(dist.toString(), false, true))
+                .shortForm()
+                .orElseThrow()
+                .lines())
+        .hasSizeLessThan(10)
+        .allMatch(line -> line.length() <= 80)
+        .element(1)
+        .asString()
+        .startsWith("All 2 files match your copies, by name");
+    assertThat(
+            release
+                .read(new DocumentCheck("", false, true))
+                .shortForm()
+                .orElseThrow()
+                .lines()
+                .get(1))
+        .startsWith("NOT COMPARED: 2 of 2 files");
+    assertThat(release.read(new DocumentCheck("", false)).shortForm()).isEmpty();
+  }
+
+  @Test
+  void aThousandFilesFitOneScreenAndThoseThatDifferAreNamed() throws Exception {
+    List<Batch.Entry> entries = new ArrayList<>();
+    for (int i = 0; i < 1000; i++) {
+      String text = "build " + i;
+      Files.writeString(Files.createDirectory(dist.resolve("d" + i)).resolve("tool"), text);
+      var subject =
+          new FileSubject("tool", text.length(), hash(text), "raw", Map.of("directory", "d" + i));
+      entries.add(
+          new Batch.Entry(
+              "tool",
+              "document",
+              TestMandates.entry("a").alg(),
+              text.length(),
+              hash(text),
+              Octets.EMPTY,
+              subject));
+    }
+    TestMandates.Draft draft = batch("main", "a", "one");
+    draft.content = Batch.of(entries).encode();
+    lists.put(draft.request().digest(), draft.content);
+    var release = (ReleaseBatches) select(offer(release("", draft)).get(0));
+    var copies = new DocumentCheck(dist.toString(), false, true);
+
+    for (DocumentCheck check : List.of(copies, new DocumentCheck("", false, true))) {
+      var sheet =
+          new ReleaseApproval(release, check, Optional.empty()).sheet().shortForm().orElseThrow();
+      assertThat(sheet.lines().size() + sheet.confirmation().size()).isLessThan(15);
+    }
+    for (int i : List.of(7, 500, 999)) {
+      Files.writeString(dist.resolve("d" + i + "/tool"), "build 0");
+    }
+    assertThatThrownBy(() -> release.read(copies))
+        .hasMessageStartingWith("key main: 3 of 1000 files do not match")
+        .hasMessageContainingAll("d7/tool", "d500/tool", "d999/tool");
+  }
+
+  @Test
+  void aLongTextCannotScrollABatchsHeadlineAwayFromTheQuestion() throws Exception {
+    String text = "line\n".repeat(50);
+    TestMandates.Draft draft = batch("main", "a", "one");
+    var entry =
+        new Batch.Entry(
+            "notes",
+            "document",
+            draft.request().alg(),
+            text.length(),
+            hash(text),
+            TestMandates.content(text));
+    draft.content = Batch.of(List.of(entry)).encode();
+    lists.put(draft.request().digest(), draft.content);
+    var release = (ReleaseBatches) select(offer(release("", draft)).get(0));
+
+    var sheet = release.read(new DocumentCheck(dist.toString(), false, true));
+
+    assertThat(sheet.shortForm().orElseThrow().confirmation())
+        .anyMatch(line -> line.startsWith("Key main: sign") && line.contains("notes"));
+  }
+
+  @Test
+  void offersAReleaseOnceAndNeverChoosesUnasked() throws Exception {
+    List<SignedRequest> parts = offer(twoBatches());
+    Map<String, String> waiting = InboxListing.fetch(ada, false, Listener.SILENT).choices();
+
+    assertThat(ApproveCommand.choose(waiting, question -> " 1")).isEqualTo(id(parts.get(0)));
+    for (String answer : List.of("", "2", "yes")) {
+      assertThatThrownBy(() -> ApproveCommand.choose(waiting, question -> answer))
+          .hasMessageContaining("nothing is signed");
+    }
+    assertThat(run("approve", "--yes")).isEqualTo(1);
+    assertThat(server.posted).isEmpty();
+  }
+
+  @Test
+  void namesTheKeyOfEachOutcome() throws Exception {
+    ReleaseDecision decision =
+        prepare(offer(twoBatches()).get(0)).submit(Duration.ofHours(1), "", line -> {});
+
+    assertThat(Decisions.effects(decision.batches().get(0), "approve", /* inRelease= */ true))
+        .containsExactly("key main: it needs more approvals");
+  }
+
+  @Test
+  void aWrongFileOrAnEndedBatchStopsAll() throws Exception {
+    List<SignedRequest> parts = offer(twoBatches());
+    Files.writeString(dist.resolve("b"), "other");
+    assertThatThrownBy(() -> prepare(parts.get(0)))
+        .hasMessageContaining("is not the document of entry 1, b");
+
+    show(parts.get(1), RequestView.REFUSED, Map.of());
+    assertThatThrownBy(() -> prepare(parts.get(0))).hasMessageContaining("is refused");
+  }
+
+  @Test
+  void namesAMissingSwappedOrRepeatedPartAndListsEachRequest() throws Exception {
+    List<SignedRequest> parts = twoBatches();
+    SignedRequest first = parts.get(0);
+    SignedRequest swapped = named(batch("main", "evil", "evil"), parts.get(1).request().name());
+
+    Map<String, List<SignedRequest>> cases =
+        Map.of(
+            "part 2 of 2 is missing",
+            List.of(first),
+            "was swapped",
+            List.of(first, swapped),
+            "part 2 of 2 is claimed by",
+            List.of(first, parts.get(1), swapped));
+    for (Map.Entry<String, List<SignedRequest>> one : cases.entrySet()) {
+      offer(one.getValue());
+      assertThatThrownBy(((Selection.Single) select(first))::requireApprovable)
+          .hasMessageContaining(one.getKey());
+      assertThat(inbox()).filteredOn(line -> !line.startsWith(" ")).hasSameSizeAs(one.getValue());
+    }
+    assertThat(run("approve", id(first))).isEqualTo(6);
+    assertThat(server.posted).isEmpty();
+    assertThat(run("refuse", id(first), "--reason", "broken")).isZero();
+    assertThat(server.posted).hasSize(1);
+  }
+
+  @Test
+  void approvesNeitherAForeignPartNorOneThatComesAfterTheSheet() throws Exception {
+    List<SignedRequest> parts = twoBatches();
+    SignedRequest late = named(batch("main", "evil", "evil"), parts.get(1).request().name());
+    var signer = MADE.identity(TestRing.REQUESTER);
+    SignedRequest foreign =
+        SignedRequest.sign(
+            late.request().withNote("other"), signer.publicKey().serial(), signer::sign);
+    offer(List.of(parts.get(0), foreign, parts.get(1)));
+
+    ReleaseApproval shown = prepare(parts.get(0));
+    assertThat(shown.sheet().release().warnings()).singleElement().asString().contains(id(foreign));
+    assertThat(inbox()).anyMatch(line -> line.startsWith(id(foreign)));
+    offer(List.of(parts.get(0), late));
+    submit(shown);
+
+    assertThat(approved()).containsExactly(id(parts.get(0)), id(parts.get(1)));
+  }
+
+  @Test
+  void decidesOnHerOwnKeysByTheIdOfAnyPart() throws Exception {
+    List<SignedRequest> parts =
+        offer(release("", batch("code", "a", "one"), batch("main", "b", "two")));
+    server.answers.remove(path(parts.get(0)));
+
+    assertThat(sheet(parts.get(0))).contains("bind keys code, main", "left out  key code");
+    submit(prepare(parts.get(0)));
+
+    assertThat(approved()).containsExactly(id(parts.get(1)));
+  }
+
+  @Test
+  void actsForAnotherOnEachBatchThatTheDelegationReaches() throws Exception {
+    String certificate =
+        new TestDelegation(PEOPLE, RING).plain("bob", "ada", Instant.now().plusSeconds(3600));
+    server.put(
+        "/v1/inbox/delegations",
+        new DelegationView.Listing(
+            List.of(
+                new DelegationView(
+                    "7c21".repeat(16),
+                    "plain",
+                    "bob",
+                    List.of("ada"),
+                    1,
+                    1,
+                    2,
+                    List.of(),
+                    0,
+                    "active",
+                    "",
+                    certificate))));
+    List<SignedRequest> parts =
+        offer(
+            release(
+                "",
+                batch("code", "a", "one"),
+                batch("main", "b", "two"),
+                batch("main", "c", "three")));
+
+    assertThat(run("approve", id(parts.get(0)), "--for", "bob")).isZero();
+
+    assertThat(approved()).containsExactly(id(parts.get(1)), id(parts.get(2)));
+    assertThat(server.posted)
+        .map(text -> SignedApproval.again(text).approval().agent())
+        .containsOnly("bob");
+  }
+
+  @Test
+  void namesAPartThatTheCoordinatorWithholds() throws Exception {
+    List<SignedRequest> parts = offer(twoBatches());
+    server.answers.remove(path(parts.get(1)));
+
+    assertThatThrownBy(((Selection.Single) select(parts.get(0)))::requireApprovable)
+        .hasMessageContaining("withholds");
+  }
+
+  @Test
+  void aRepeatSendsOnlyWhatFailed() throws Exception {
+    List<SignedRequest> parts = offer(twoBatches());
+    ReleaseApproval shown = prepare(parts.get(0));
+    server.conflicts.add(() -> server.answers.remove(path(parts.get(0))));
+
+    assertThatThrownBy(() -> submit(shown)).isInstanceOf(ApiException.class);
+    assertThat(approved()).containsExactly(id(parts.get(1)));
+
+    offer(parts);
+    show(
+        parts.get(1),
+        RequestView.COLLECTING,
+        server.posted.stream()
+            .collect(
+                Collectors.groupingBy(text -> SignedApproval.again(text).approval().device())));
+    server.posted.clear();
+    submit(prepare(parts.get(0)));
+    assertThat(approved()).containsExactly(id(parts.get(0)));
+  }
+
+  @Test
+  void refusesEveryPartUnlessItWasCancelledMeanwhile() throws Exception {
+    List<SignedRequest> parts = offer(twoBatches());
+    assertThat(run("refuse", id(parts.get(0)), "--reason", "wrong tag")).isZero();
+    assertThat(server.paths)
+        .contains(path(parts.get(0)) + "/dissent", path(parts.get(1)) + "/dissent");
+
+    server.conflicts.add(() -> show(parts.get(0), RequestView.REFUSED, Map.of()));
+    assertThat(
+            ReleaseDecision.dissent(
+                    (ReleaseBatches) select(parts.get(0)), Dissent.REFUSE, "no", Listener.SILENT)
+                .batches())
+        .hasSize(1);
+  }
+
+  @Test
+  void countsOnlyTheChecksumsOfFilesThatThePreviousRoundSigned() throws Exception {
+    List<SignedRequest> before =
+        offer(
+            release(
+                "",
+                batch("main", "a", "one"),
+                batch("main", "b", "two"),
+                batch("main", "c", "open")));
+    before.subList(0, 2).forEach(part -> show(part, RequestView.COMPLETED, Map.of()));
+    Files.writeString(dist.resolve("b"), "evil");
+    String sums =
+        "%s *x/a\r\n%s  b\n%s  c\n%s  a\njunk\n"
+            .formatted(hash("one"), hash("evil"), hash("open"), hash("evil"));
+    String after = Release.claim(before.get(0)).release();
+    List<SignedRequest> second = offer(release(after, batch("main", "SHA256SUMS", sums)));
+
+    server.put(path(second.get(0)) + "/release", new ReleaseView(texts(second), texts(before)));
+    assertThat(sheet(second.get(0)))
+        .contains(
+            "after     release " + after + ": files from",
+            "not completed",
+            "checksums 1 of 5 lines")
+        .contains("line 2 is not", "line 3 is not", "line 4 is not", "line 5 is not")
+        .doesNotContain("does not show you");
+
+    server.answers.remove(path(before.get(2)));
+    assertThat(sheet(second.get(0))).contains("does not show you its batch for key main");
+
+    server.put(path(second.get(0)) + "/release", new ReleaseView(texts(second), texts(second)));
+    assertThat(sheet(second.get(0))).contains("cannot be verified").doesNotContain("checksums");
+  }
+
+  private static String hash(String text) {
+    return TestMandates.content(text).sha256().hex();
+  }
+
+  /** Writes Ada's copy of a file, and returns a batch of it. */
+  private TestMandates.Draft batch(String key, String file, String text) throws IOException {
+    Files.writeString(dist.resolve(file), text);
+    TestMandates.Draft draft = mandates.use(mandates.batch(file), "draft");
+    draft.key = key;
+    draft.purpose = Batch.PURPOSE;
+    draft.nonce = "0".repeat(32);
+    draft.content =
+        Batch.of(
+                List.of(
+                    new Batch.Entry(
+                        file,
+                        "document",
+                        draft.request().alg(),
+                        text.length(),
+                        hash(text),
+                        Octets.EMPTY)))
+            .encode();
+    lists.put(draft.request().digest(), draft.content);
+    return draft;
+  }
+
+  private List<SignedRequest> twoBatches() throws IOException {
+    return release("", batch("main", "a", "one"), batch("main", "b", "two"));
+  }
+
+  private static List<SignedRequest> release(String after, TestMandates.Draft... batches) {
+    String id = ReleasePart.id(Stream.of(batches).map(TestMandates.Draft::sign).toList(), after);
+    return IntStream.range(0, batches.length)
+        .mapToObj(i -> named(batches[i], new ReleasePart(id, i + 1, batches.length, after).name()))
+        .toList();
+  }
+
+  private static SignedRequest named(TestMandates.Draft batch, String name) {
+    batch.name = name;
+    return batch.sign();
+  }
+
+  private List<SignedRequest> offer(List<SignedRequest> parts) {
+    for (SignedRequest part : parts) {
+      show(part, RequestView.COLLECTING, Map.of());
+      server.answers.put(path(part) + "/content", lists.get(part.request().digest()).toByteArray());
+      server.put(path(part) + "/release", new ReleaseView(texts(parts), List.of()));
+    }
+    server.put(
+        "/v1/inbox",
+        Map.of(
+            "requests", parts.stream().map(part -> view(part, RequestView.COLLECTING)).toList()));
+    return parts;
+  }
+
+  private void show(SignedRequest part, String state, Map<String, List<String>> chains) {
+    server.put(
+        path(part),
+        Map.of(
+            "view",
+            view(part, state),
+            "request",
+            part.jws().text(),
+            "content",
+            true,
+            "chains",
+            chains));
+  }
+
+  static RequestView view(SignedRequest part, String state) {
+    SigningRequest asked = part.request();
+    return new RequestView(
+        id(part),
+        asked.name(),
+        asked.key(),
+        asked.alg(),
+        "parallel",
+        asked.digest(),
+        asked.size(),
+        asked.requester(),
+        state,
+        new RequestView.People(0, 4, "", List.of(), List.of()),
+        new RequestView.Devices(3, 2, 3, "", List.of()),
+        "",
+        true,
+        0,
+        List.of(),
+        List.of(),
+        "",
+        1,
+        asked.notAfter(),
+        0,
+        "");
+  }
+
+  private static List<String> texts(List<SignedRequest> parts) {
+    return parts.stream().map(part -> part.jws().text()).toList();
+  }
+
+  private static String id(SignedRequest part) {
+    return part.id().hex();
+  }
+
+  private static String path(SignedRequest part) {
+    return "/v1/inbox/" + id(part);
+  }
+
+  private List<String> inbox() throws InterruptedException {
+    return InboxListing.fetch(ada, false, Listener.SILENT).lines();
+  }
+
+  private Selection select(SignedRequest part) throws InterruptedException {
+    return Selection.toDecide(ada, id(part), Optional.empty());
+  }
+
+  private ReleaseApproval prepare(SignedRequest part) throws Exception {
+    return new ReleaseApproval(
+        (ReleaseBatches) select(part), new DocumentCheck(dist.toString(), false), Optional.empty());
+  }
+
+  private String sheet(SignedRequest part) throws Exception {
+    return String.join("\n", prepare(part).sheet().lines());
+  }
+
+  private static void submit(ReleaseApproval approval) throws InterruptedException {
+    assertThat(approval.submit(Duration.ofHours(1), "", Listener.SILENT).isPending()).isFalse();
+  }
+
+  private List<String> approved() {
+    return server.posted.stream()
+        .map(text -> SignedApproval.again(text).approval().request())
+        .distinct()
+        .toList();
+  }
+
+  private int run(String... words) {
+    List<String> all = new ArrayList<>(List.of(words));
+    all.addAll(List.of("--home", home.toString(), "--non-interactive"));
+    all.addAll(List.of("--connection", home.resolve("ring.connection").toString()));
+    all.addAll(List.of("--card", cards.resolve("ada.card").toString()));
+    all.addAll(List.of("--pin-file", cards.resolve("pin").toString()));
+    return CountersignCommand.commandLine(words).execute(all.toArray(String[]::new));
+  }
+}

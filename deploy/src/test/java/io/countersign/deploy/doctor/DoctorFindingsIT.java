@@ -1,0 +1,62 @@
+package io.countersign.deploy.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.countersign.deploy.local.RingFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks what doctor says of this machine. */
+class DoctorFindingsIT {
+  @Test
+  void recognisesANodeWithoutAPidFile(@TempDir Path home) throws Exception {
+    // As installed: the directory is where the systemd unit expects it, and the ring links to it.
+    Path installed = Files.createDirectory(home.resolve("amber"));
+    Path conf = Files.writeString(installed.resolve("node.conf"), "");
+    RingFolder ring = RingFolder.of(home, "harbour");
+    Files.createSymbolicLink(Files.createDirectories(ring.nodes()).resolve("amber"), installed);
+    assertThat(findings(ring)).contains("does not run");
+
+    for (List<String> words :
+        List.of(List.of("--conf", conf.toString()), List.of("--conf=amber/node.conf"))) {
+      Process node = standIn(home, words);
+      try {
+        assertThat(findings(ring))
+            .contains(
+                "runs with pid " + node.pid(), "nodes are started from outside, as by systemd");
+      } finally {
+        node.destroyForcibly().waitFor();
+      }
+    }
+  }
+
+  @Test
+  void namesTheFilesOfAKilledRestore(@TempDir Path home) throws Exception {
+    RingFolder ring = RingFolder.of(home, "local");
+    Path staged = Files.createDirectories(ring.stagedRestore("amber"));
+
+    assertThat(findings(ring))
+        .anyMatch(text -> text.startsWith(staged + " holds the decrypted files"));
+  }
+
+  private static List<String> findings(RingFolder ring) throws InterruptedException {
+    return new RingCheck(ring, Clock.systemUTC()).examine().leaves().map(Diagnosis::text).toList();
+  }
+
+  /** A process with a node's command line that waits for its standard input. */
+  private static Process standIn(Path folder, List<String> options) throws IOException {
+    List<String> command =
+        new ArrayList<>(
+            List.of("sh", "-c", "echo; read -r line", "io.countersign.deploy.Main", "node", "run"));
+    command.addAll(options);
+    Process process = new ProcessBuilder(command).directory(folder.toFile()).start();
+    assertThat(process.getInputStream().read()).isEqualTo('\n');
+    return process;
+  }
+}

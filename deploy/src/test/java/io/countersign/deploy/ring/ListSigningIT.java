@@ -1,0 +1,347 @@
+package io.countersign.deploy.ring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.audit.ArchivedEvidence;
+import io.countersign.admin.internal.file.EvidenceFiles;
+import io.countersign.admin.internal.file.VerificationException;
+import io.countersign.admin.internal.file.VerificationException.Kind;
+import io.countersign.admin.internal.session.OidcSession;
+import io.countersign.admin.internal.session.SigningSession;
+import io.countersign.admin.internal.sign.Demands;
+import io.countersign.admin.internal.sign.ListSigning;
+import io.countersign.admin.internal.sign.ListVerification;
+import io.countersign.admin.internal.sign.ListedFiles;
+import io.countersign.admin.internal.sign.SeveralFiles;
+import io.countersign.admin.internal.sign.SigningList;
+import io.countersign.client.ClientException;
+import io.countersign.client.SigningOptions;
+import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.ReleaseRequests;
+import io.countersign.client.internal.Reply;
+import io.countersign.protocol.internal.record.TrustAnchor;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Signs and verifies lists with the real client, on a ring of real nodes in one process. */
+@Tag("slow")
+class ListSigningIT {
+  private static final AtomicInteger POSTS = new AtomicInteger();
+  private static final String RULES =
+      """
+      { files = "**/*.txt", key = main }
+      { files = a.txt, key = main, as = openpgp }
+      """;
+
+  private static final AtomicInteger WHOLE_FILES = new AtomicInteger();
+  private static final AtomicInteger EVIDENCE_LEFT = new AtomicInteger();
+
+  private static ServedRing ring;
+  private static volatile boolean ignoresKnown;
+  private static volatile boolean hidesEvidence;
+
+  @TempDir Path folder;
+
+  @BeforeAll
+  static void start(@TempDir Path home) throws Exception {
+    ring =
+        new ServedRing(
+            home,
+            api ->
+                request -> {
+                  POSTS.addAndGet(request.method().value().equals("POST") ? 1 : 0);
+                  String path = request.getUri().path();
+                  if (!path.endsWith("/evidence")) {
+                    return api.to(request);
+                  }
+                  if (hidesEvidence || EVIDENCE_LEFT.getAndDecrement() <= 0) {
+                    return api.to(request.withUri("/v1/nothing"));
+                  }
+                  WHOLE_FILES.addAndGet(request.getUri().query().get("known").isEmpty() ? 1 : 0);
+                  return api.to(ignoresKnown ? request.withUri(path) : request);
+                });
+  }
+
+  @AfterAll
+  static void end() {
+    ring.close();
+  }
+
+  @BeforeEach
+  void build() throws IOException {
+    ignoresKnown = false;
+    WHOLE_FILES.set(0);
+    EVIDENCE_LEFT.set(Integer.MAX_VALUE);
+    hidesEvidence = false;
+    Files.createDirectories(folder.resolve("dist/x"));
+    write("dist/a.txt", "one");
+    write("dist/x/a.txt", "two");
+  }
+
+  private Path write(String name, String text) throws IOException {
+    return Files.writeString(folder.resolve(name), text.replace("DIR", folder.toString()));
+  }
+
+  private ListedFiles list(String rules) throws IOException {
+    return list("signing.conf", "from = \"DIR/dist\"", rules);
+  }
+
+  private ListedFiles list(String name, String settings, String rules) throws IOException {
+    String text =
+        settings + ", to = \"DIR/signed\", evidence = \"DIR/evidence\"\nsign = [\n" + rules + "]";
+    return ListedFiles.of(SigningList.read(write(name, text)));
+  }
+
+  private static ListSigning.Result sign(ListedFiles files, boolean force) throws Exception {
+    SigningSession session = new OidcSession(ring.access, Listener.SILENT);
+    return new ListSigning(session, files, SigningOptions.DEFAULT, force, List.of())
+        .run(ServedRing.TIMEOUT);
+  }
+
+  private static ListSigning.Result sign(ListedFiles files) throws Exception {
+    return sign(files, /* force= */ false);
+  }
+
+  private static ListVerification.Result verify(ListedFiles files, String... demands)
+      throws IOException {
+    return new ListVerification(
+            files, TrustAnchor.of(ring.made.pin()), new Demands(List.of(demands)))
+        .run();
+  }
+
+  private static void assertFails(ListVerification.Result result, Kind kind, String cause) {
+    assertThat(result.failure().orElseThrow())
+        .hasMessageContaining(cause)
+        .isInstanceOfSatisfying(
+            VerificationException.class, e -> assertThat(e.kind()).isEqualTo(kind));
+  }
+
+  @Test
+  void aReleaseIsSignedOnceAndVerifiesOnlyAsAWhole() throws Exception {
+    ListSigning.Result signed = sign(list(RULES));
+    assertThat(verify(list(RULES), "key=main").failure()).as("%s", signed).isEmpty();
+    assertThat(folder.resolve("signing.conf.pending")).doesNotExist();
+    POSTS.set(0);
+    assertThat(sign(list(RULES)).batches()).isEqualTo(signed.batches());
+    assertThat(POSTS).hasValue(0);
+
+    assertFails(verify(list(RULES), "format=raw"), Kind.UNMET, "format=raw");
+    assertFails(verify(list(RULES.replace("main", "other"))), Kind.WRONG_KEY, "names other");
+    assertFails(verify(list(RULES.replace("**/", ""))), Kind.INCOMPLETE, "finds only 2");
+    write("dist/b.txt", "one");
+    assertFails(verify(list(RULES)), Kind.INCOMPLETE, "b.txt.sig is missing");
+    Files.copy(folder.resolve("signed/a.txt.sig"), folder.resolve("signed/b.txt.sig"));
+    Files.copy(
+        folder.resolve("evidence/a.txt.sig.evidence"),
+        folder.resolve("evidence/b.txt.sig.evidence"));
+    assertFails(verify(list(RULES)), Kind.ALTERED, "under the name a.txt");
+  }
+
+  @Test
+  void aGoodSignatureOfAnotherReleaseIsRefused() throws Exception {
+    sign(list(RULES));
+    Path evidence = folder.resolve("evidence/x/a.txt.sig.evidence");
+    byte[] earlier = Files.readAllBytes(evidence);
+    write("dist/a.txt", "three");
+    assertThatThrownBy(() -> sign(list(RULES))).hasMessageContaining("--force");
+    sign(list(RULES), /* force= */ true);
+    assertThat(verify(list(RULES)).failure()).isEmpty();
+    Files.write(evidence, earlier);
+    assertFails(verify(list(RULES)), Kind.ALTERED, "different releases");
+  }
+
+  @Test
+  void anUnfinishedReleaseResumesOnlyWithTheSameFiles() throws Exception {
+    String one = "{ files = a.txt, key = main, as = sshsig, namespace = git }";
+    hidesEvidence = true;
+    ListSigning.Result first = sign(list(one));
+    assertThat(first.files()).hasOnlyElementsOfType(SeveralFiles.Failed.class);
+    hidesEvidence = false;
+    assertThatThrownBy(() -> sign(list(one.replace("git", "file"))))
+        .hasMessageContaining("changed since");
+    write("dist/a.txt", "other");
+    assertThatThrownBy(() -> sign(list(one))).hasMessageContaining("changed since");
+    write("dist/a.txt", "one");
+    assertThat(sign(list(one)).batches()).isEqualTo(first.batches());
+    assertThat(verify(list(one)).failure()).isEmpty();
+  }
+
+  private ListedFiles inOneFile() throws IOException {
+    return list("signing.conf", "from = \"DIR/dist\", one-evidence-file = true", RULES);
+  }
+
+  private Path oneFile() {
+    return folder.resolve("evidence/signing.conf.evidence");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void bothFormsHoldExactlyWhatTheCoordinatorReleases(boolean older) throws Exception {
+    ignoresKnown = older;
+    sign(inOneFile());
+    assertThat(WHOLE_FILES).hasValue(1);
+    assertThat(folder.resolve("evidence").toFile().list())
+        .containsOnly("signing.conf.evidence", "signing.conf.release");
+    assertThat(verify(inOneFile()).failure()).isEmpty();
+    assertThat(verify(list(RULES)).failure()).isEmpty();
+
+    assertThat(sign(list(RULES)).files()).isEmpty();
+    for (ListedFiles.Item item : list(RULES).all()) {
+      ArchivedEvidence entry = ArchivedEvidence.ofRelease(oneFile(), item.result());
+      byte[] released = new OidcSession(ring.access, Listener.SILENT).evidence(entry.id());
+      assertThat(entry.evidence().octets()).isEqualTo(released);
+      assertThat(item.evidence()).hasBinaryContent(released);
+    }
+    Files.delete(oneFile());
+    assertThat(verify(inOneFile()).failure()).isEmpty();
+  }
+
+  @Test
+  void everyLineOfTheOneFileIsChecked() throws Exception {
+    sign(inOneFile());
+    String good = Files.readString(oneFile());
+    for (String line : good.lines().filter(one -> one.length() > 20).toList()) {
+      int at = line.length() - 12;
+      String changed =
+          line.substring(0, at) + (line.charAt(at) == 'A' ? 'B' : 'A') + line.substring(at + 1);
+      Files.writeString(oneFile(), good.replace(line, changed));
+      assertThat(verify(inOneFile()).failure()).as(line).isPresent();
+    }
+  }
+
+  @Test
+  void aPartlyCollectedFileLosesNothingAndIsCompleted() throws Exception {
+    EVIDENCE_LEFT.set(2);
+    String release = sign(inOneFile()).release();
+    List<String> collected = EvidenceFiles.readRelease(oneFile()).paths();
+    assertThat(collected).hasSize(2);
+    assertFails(verify(inOneFile()), Kind.INCOMPLETE, "lacks");
+    EVIDENCE_LEFT.set(1);
+    sign(inOneFile());
+    assertThat(EvidenceFiles.readRelease(oneFile()).paths()).containsAll(collected);
+    EVIDENCE_LEFT.set(3);
+    sign(inOneFile());
+    assertThat(verify(inOneFile()).release()).isEqualTo(release);
+  }
+
+  @Test
+  void verificationReportsFindingsAndDemandsSignedPaths() throws Exception {
+    sign(list(RULES));
+    write("dist/forgotten.zip", "three");
+    assertThat(verify(list(RULES)).findings()).anyMatch(line -> line.contains("forgotten.zip"));
+    assertFails(
+        verify(list("signing.conf", "from = \"DIR/dist\", signed-paths = true", RULES)),
+        Kind.UNMET,
+        "without a path");
+  }
+
+  @Test
+  void aSecondRoundNamesTheFirst() throws Exception {
+    ListedFiles first = list(RULES);
+    Files.createDirectories(folder.resolve("signed"));
+    write("signed/SUMS", "sums");
+    ListedFiles second =
+        list(
+            "sums.conf",
+            "from = \"DIR/signed\", after = \"DIR/signing.conf\"",
+            "{ files = SUMS, key = main }");
+    assertThatThrownBy(() -> sign(second)).hasMessageContaining("collect the previous round");
+    String id = sign(first).release();
+    sign(second);
+    assertThat(verify(second).batches().get(0).request().name()).endsWith(" after " + id);
+  }
+
+  @Test
+  void aResultOfAnEarlierReleaseIsNotPassedOffAsThisOnes() throws Exception {
+    String rule = "{ files = a.txt, key = main, as = openpgp, hash = sha512 }";
+    sign(list(rule));
+    String earlier = Files.readString(folder.resolve("signed/a.txt.asc"));
+    ListedFiles next = list(rule.replace("sha512", "sha256"));
+    hidesEvidence = true;
+    sign(next, /* force= */ true);
+    hidesEvidence = false;
+    write("signed/a.txt.asc", earlier);
+    assertThat(sign(next).files()).hasOnlyElementsOfType(SeveralFiles.Failed.class);
+    sign(next, /* force= */ true);
+    assertThat(verify(next).failure()).isEmpty();
+  }
+
+  private ReleaseRequests twoBatches(String secondPurpose) throws Exception {
+    ToBeSigned bytes =
+        ToBeSigned.of("a", "document", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, new byte[] {1});
+    List<ReleaseRequests.Part> parts =
+        Stream.of(bytes, bytes.withPurpose(secondPurpose))
+            .map(
+                one ->
+                    new ReleaseRequests.Part("main", Map::of, time -> List.of(new Prepared(one))))
+            .toList();
+    return ReleaseRequests.open(
+        ring.access,
+        new ReleaseRequests.Plan(
+            parts, "", SigningOptions.DEFAULT, folder.resolve("kept"), "batch"));
+  }
+
+  private static List<Reply> approval(ReleaseRequests release) throws Exception {
+    return release.approval(ServedRing.TIMEOUT, key -> state -> {});
+  }
+
+  private static void assertFirstIsCancelled(ReleaseRequests release) throws InterruptedException {
+    String id = release.batches().get(0).request().id().hex();
+    assertThat(ring.access.submitter().await(id, Duration.ZERO).status().state())
+        .isEqualTo("refused");
+  }
+
+  @Test
+  void theEndOfOneBatchCancelsTheOthers() throws Exception {
+    List<Reply> approved = approval(twoBatches("document"));
+    assertThat(approved).hasSize(2).allMatch(Reply::isDone);
+    assertThat(ring.access.submitter().cancel(approved.get(1).id()).status().hasEnded()).isTrue();
+    ReleaseRequests resumed = twoBatches("document");
+    assertThat(approval(resumed).get(1).isDone()).isFalse();
+    assertFirstIsCancelled(resumed);
+  }
+
+  @Test
+  void aRejectedBatchLeavesNothingOpen() throws Exception {
+    ReleaseRequests release = twoBatches("x509");
+    assertThatThrownBy(() -> approval(release)).isInstanceOf(ClientException.class);
+    assertFirstIsCancelled(release);
+    assertThat(folder.resolve("kept")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "key = mian, as = sigstore",
+        "key = swa, as = sigstore",
+        "key = main, as = rpm",
+        "key = main, as = dsse",
+        "key = main, as = minisign",
+        "key = main, as = cms, certificate = none.pem"
+      })
+  void aMistakeFailsBeforeAnybodyIsAsked(String settings) {
+    POSTS.set(0);
+    assertThatThrownBy(() -> sign(list(RULES + "{ files = a.txt, " + settings + " }")))
+        .hasMessageContainingAll("signing.conf, line 5", "a.txt");
+    assertThat(POSTS).hasValue(0);
+    assertThat(folder.resolve("signing.conf.pending")).doesNotExist();
+  }
+}
