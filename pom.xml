@@ -44,10 +44,17 @@
     <tests.start>-XX:MetaspaceSize=256m -XX:NewSize=256m -XX:C1MaxInlineSize=12 -Dsun.reflect.inflationThreshold=1000</tests.start>
     <!-- Huge pages, without a warning where there are none. -->
     <tests.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:-PrintWarnings -Xlog:pagesize=off</tests.pages>
-    <!-- Leaves the interpreter early, and leaves verifying classes to the scenarios. deploy/acceptance/checks/junit.sh sets this for its machine. -->
-    <tests.machine>${tests.pages} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:Tier3InvocationThreshold=100 -XX:Tier3CompileThreshold=800 -XX:Tier3MinInvocationThreshold=30 -XX:Tier3BackEdgeThreshold=4000</tests.machine>
-    <argLine>-XX:+UseSerialGC ${tests.start} ${tests.machine} ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early}</argLine>
-    <!-- Surefire leaves out the tests with this tag, except in the profile full. -->
+    <!-- Leaves the interpreter early. deploy/acceptance/checks/junit.sh sets this for its machine. -->
+    <tests.machine>${tests.pages} -XX:Tier3InvocationThreshold=100 -XX:Tier3CompileThreshold=800 -XX:Tier3MinInvocationThreshold=30 -XX:Tier3BackEdgeThreshold=4000</tests.machine>
+    <!-- Leaves verifying classes to the scenarios and to the profile verify-bytecode. -->
+    <tests.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tests.verifier>
+    <!-- A module's own options. -->
+    <tests.module></tests.module>
+    <argLine>-XX:+UseSerialGC ${tests.start} ${tests.machine} ${tests.verifier} ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early} ${tests.module}</argLine>
+    <tests.properties>${maven.multiModuleProjectDirectory}/.mvn/tests.properties</tests.properties>
+    <!-- The default order depends on the file system. -->
+    <tests.order>alphabetical</tests.order>
+    <!-- The tests with this tag are left out, except in the profile full. -->
     <excludedGroups>slow</excludedGroups>
     <akka.version>2.8.5</akka.version>
     <akka.http.version>10.5.3</akka.http.version>
@@ -374,6 +381,35 @@
           <version>3.1.4</version>
         </plugin>
         <plugin>
+          <!-- Runs the integration tests with the same settings as Surefire runs the unit tests. -->
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-failsafe-plugin</artifactId>
+          <version>3.5.4</version>
+          <configuration>
+            <!-- The default is the module's jar, and some tests read their module's classes as files. -->
+            <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+            <reportsDirectory>${project.build.directory}/surefire-reports</reportsDirectory>
+            <trimStackTrace>false</trimStackTrace>
+            <statelessTestsetInfoReporter>
+              <disable>true</disable>
+            </statelessTestsetInfoReporter>
+            <redirectTestOutputToFile>true</redirectTestOutputToFile>
+            <runOrder>${tests.order}</runOrder>
+            <systemPropertiesFile>${tests.properties}</systemPropertiesFile>
+            <systemPropertyVariables>
+              <countersign.external>${countersign.external}</countersign.external>
+            </systemPropertyVariables>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>integration-test</goal>
+                <goal>verify</goal>
+              </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>2.46.1</version>
@@ -453,21 +489,10 @@
             <disable>true</disable>
           </statelessTestsetInfoReporter>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
-          <!-- The default order depends on the file system. -->
-          <runOrder>alphabetical</runOrder>
+          <runOrder>${tests.order}</runOrder>
+          <systemPropertiesFile>${tests.properties}</systemPropertiesFile>
           <systemPropertyVariables>
-            <countersign.traces>true</countersign.traces>
             <countersign.external>${countersign.external}</countersign.external>
-            <!-- Else each answer of a mock server waits 40 ms for a delayed TCP acknowledgement. -->
-            <sun.net.httpserver.nodelay>true</sun.net.httpserver.nodelay>
-            <!-- The key stores that tests write need no stretched passphrase. -->
-            <keystore.pkcs12.keyPbeIterationCount>10</keystore.pkcs12.keyPbeIterationCount>
-            <keystore.pkcs12.certPbeIterationCount>10</keystore.pkcs12.certPbeIterationCount>
-            <keystore.pkcs12.macIterationCount>10</keystore.pkcs12.macIterationCount>
-            <!-- Akka's default of 3 s lets a slow machine fail a correct test. -->
-            <akka.actor.testkit.typed.single-expect-default>60s</akka.actor.testkit.typed.single-expect-default>
-            <akka.actor.testkit.typed.default-timeout>60s</akka.actor.testkit.typed.default-timeout>
-            <akka.actor.testkit.typed.system-shutdown-default>60s</akka.actor.testkit.typed.system-shutdown-default>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -500,10 +525,38 @@
 
   <profiles>
     <profile>
-      <!-- All tests: also further seeds, fuzzing and the slowest tests of whole rings. -->
+      <!-- Adds the integration tests: the classes named *IT. Every build of the tests compiles them, because acceptance scripts run some. -->
+      <id>integration</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- All unit and integration tests: also further seeds, fuzzing and the slowest tests of whole rings. -->
       <id>full</id>
       <properties>
         <excludedGroups></excludedGroups>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-failsafe-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- A new JDK may reject classes that an older one accepts. -->
+      <id>verify-bytecode</id>
+      <activation>
+        <jdk>[25,)</jdk>
+      </activation>
+      <properties>
+        <tests.verifier></tests.verifier>
       </properties>
     </profile>
     <profile>
@@ -637,6 +690,7 @@
       <!-- Branch coverage. All modules write to one file, so a class also gets what the tests of other modules reach. -->
       <id>coverage</id>
       <properties>
+        <surefire.includes>**/*Test.java,**/*IT.java</surefire.includes>
         <excludedGroups></excludedGroups>
       </properties>
       <build>

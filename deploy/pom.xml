@@ -15,6 +15,8 @@
   <properties>
     <!-- Nothing is built beside this module: its tests have both cores. -->
     <forkCount>2</forkCount>
+    <!-- The longest tests are in manual and ring. -->
+    <tests.order>reversealphabetical</tests.order>
   </properties>
   <dependencies>
     <dependency>
@@ -74,13 +76,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- The longest tests are in manual and ring. -->
-          <runOrder>reversealphabetical</runOrder>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>

@@ -80,7 +80,6 @@
                     <param>io.countersign.device.DeviceCoreTest</param>
                     <param>io.countersign.device.ExpiredCardsTest</param>
                     <param>io.countersign.device.*CheckTest</param>
-                    <param>io.countersign.device.*CheckIT</param>
                     <param>io.countersign.device.KeyLimitsDeviceTest</param>
                     <param>io.countersign.device.MandateDeviceTest</param>
                     <param>io.countersign.device.MessageValidatorTest</param>
@@ -91,9 +90,6 @@
                     <param>io.countersign.device.RestoredDeviceTest</param>
                     <param>io.countersign.device.RevocationTest</param>
                   </targetTests>
-                  <excludedTestClasses>
-                    <param>io.countersign.device.ForwardingCheckIT</param>
-                  </excludedTestClasses>
                 </configuration>
               </execution>
               <execution>

@@ -16,6 +16,8 @@
   <properties>
     <!-- Nothing is built beside this module: its tests have both cores. -->
     <forkCount>2</forkCount>
+    <!-- Simulated nodes are broken on purpose, and say so all the time. -->
+    <tests.module>-Dcountersign.log=OFF</tests.module>
   </properties>
   <dependencies>
     <dependency>
@@ -36,33 +38,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Simulated nodes are broken on purpose, and say so all the time. -->
-          <argLine>-XX:+UseSerialGC ${tests.start} ${tests.machine} ${tests.jit.late} ${tests.jit.unprofiled} ${tests.jit.early} -Dcountersign.log=OFF</argLine>
-        </configuration>
-      </plugin>
-    </plugins>
-  </build>
-
-  <profiles>
-    <profile>
-      <!-- This module's own argLine would leave out the agent, which JaCoCo adds to the property. -->
-      <id>coverage</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <argLine>@{argLine} -Dcountersign.log=OFF</argLine>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
-# The README's test command, as CI runs it beside a scenario. The checkout is built, so Maven leaves the jars as they are.
+# The README's command for the unit and integration tests, as CI runs it beside a scenario. The checkout is built, so Maven leaves the jars as they are.
 #
-#   junit.sh              mvn verify
+#   junit.sh              mvn verify -Pintegration
 #   junit.sh slow         only the tests that are tagged slow
-#   junit.sh newest-jdk   mvn verify on a copy of the sources, under the newest JDK in /usr/lib/jvm, or conda-forge's if none is 25 or later
+#   junit.sh newest-jdk   mvn verify -Pintegration on a copy of the sources, under the newest JDK in /usr/lib/jvm, or conda-forge's if none is 25 or later
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 # shellcheck source=deploy/acceptance/library/jit.sh
@@ -16,10 +16,11 @@ installed_jdks() {
   done
 }
 
-options=()
+# Each further JVM would compile the same code again, so Failsafe's JVM runs the module's unit tests too.
+options=('-Dsurefire.excludes=**/*' '-Dfailsafe.includes=**/*Test.java,**/*IT.java')
 case "$*" in
   '') ;;
-  slow) options=(-Pfull -Dgroups=slow) ;;
+  slow) options+=(-Pfull -Dgroups=slow) ;;
   newest-jdk)
     read -r version JAVA_HOME < <(installed_jdks | sort -rn) || version=0
     if [ "$version" -lt 25 ]; then
@@ -28,6 +29,7 @@ case "$*" in
     fi
     export JAVA_HOME PATH=$JAVA_HOME/bin:$PATH
     java -version
+    # Here each plugin runs its own tests, as for a user. From JDK 25, the pom has their JVMs verify bytecode.
     options=("-Dcountersign.external=$PWD/../shared/external")
     copy=$(mktemp -d)
     trap 'rm -rf "$copy"' EXIT
@@ -36,7 +38,6 @@ case "$*" in
     ;;
   *) echo "usage: junit.sh [slow | newest-jdk]" >&2 && exit 2 ;;
 esac
-# Each further JVM would compile the same code again. The scenarios still verify classes.
-# Its several JVMs would otherwise starve the scenario, whose nodes have deadlines.
-nice -n 3 mvn --no-transfer-progress verify "${options[@]}" -Dcountersign.ci=true -DforkCount=1 \
-  "-Dtests.machine=-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote ${huge_pages[*]} ${early_jit[*]}"
+# Maven's several JVMs would otherwise starve the scenario, whose nodes have deadlines.
+nice -n 3 mvn --no-transfer-progress verify -Pintegration "${options[@]}" -Dcountersign.ci=true -DforkCount=1 \
+  "-Dtests.machine=${huge_pages[*]} ${early_jit[*]}"

@@ -199,7 +199,7 @@ class ManualIT {
   }
 
   /** Returns the files with a matching name, except build output and a release's frozen samples. */
-  private static List<Path> files(String name) throws IOException {
+  static List<Path> files(String name) throws IOException {
     Pattern wanted = Pattern.compile(name);
     List<Path> files = new ArrayList<>();
     Files.walkFileTree(
