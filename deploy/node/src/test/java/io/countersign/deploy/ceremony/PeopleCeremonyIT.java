@@ -22,6 +22,7 @@ import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingState;
+import io.countersign.protocol.testing.TestPorts;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -187,9 +188,8 @@ class PeopleCeremonyIT {
     ExecutorService parties = Executors.newSingleThreadExecutor();
     try {
       Future<Optional<Fault>> joined;
-      int port;
-      try (TableRun table = table(plan, Optional.of(once))) {
-        port = table.port();
+      int port = TestPorts.reserve();
+      try (TableRun table = table(plan, Optional.of(once), port)) {
         joined = parties.submit(() -> CeremonyInOneProcess.join(folder, plan, port));
         assertThatThrownBy(() -> table.await(new CompletableFuture<>()))
             .hasMessageContainingAll("the token is gone", "same command to resume");

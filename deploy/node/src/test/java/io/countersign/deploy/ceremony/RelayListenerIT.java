@@ -3,6 +3,7 @@ package io.countersign.deploy.ceremony;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.protocol.testing.TestPorts;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -49,8 +50,8 @@ class RelayListenerIT {
   @Test
   void aTableThatIsStartedAgainIsFoundAgain() throws Exception {
     outgoing.add("hello");
-    RelayListener before = door(0);
-    int port = before.port();
+    int port = TestPorts.reserve();
+    RelayListener before = door(port);
     try (RelayClient line = line(before, new LinkedBlockingQueue<>())) {
       line.start();
       assertThat(next(atTable)).isEqualTo("hello");

@@ -19,10 +19,9 @@ import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.testing.RingForge;
+import io.countersign.protocol.testing.TestPorts;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
@@ -58,17 +57,11 @@ final class LoopbackCluster implements AutoCloseable {
   private Duration handshakeTimeout = Duration.ofMinutes(10);
   private Duration linkTick = Duration.ofMinutes(1);
 
-  LoopbackCluster(Path folder, String host) throws IOException {
+  LoopbackCluster(Path folder, String host) {
     this.folder = folder;
     Map<String, String> addresses = new HashMap<>();
-    List<ServerSocket> reserved = new ArrayList<>();
     for (String name : List.of(COORDINATOR, DEVICE, OTHER)) {
-      ServerSocket socket = new ServerSocket(0, 1, InetAddress.getByName(host));
-      reserved.add(socket);
-      addresses.put(name, host + ":" + socket.getLocalPort());
-    }
-    for (ServerSocket socket : reserved) {
-      socket.close();
+      addresses.put(name, host + ":" + TestPorts.reserve());
     }
     this.ring = forged(p -> with(p, addresses.getOrDefault(p.name(), p.address()), p.tls()));
   }

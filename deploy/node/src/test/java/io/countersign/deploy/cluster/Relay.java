@@ -1,6 +1,7 @@
 package io.countersign.deploy.cluster;
 
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.protocol.testing.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,9 +28,7 @@ final class Relay implements AutoCloseable {
   Relay(Endpoint announced) throws IOException {
     InetAddress host = InetAddress.getByName(announced.host());
     front = new ServerSocket(announced.port(), 50, host);
-    try (ServerSocket free = new ServerSocket(0, 1, host)) {
-      back = new Endpoint(announced.host(), free.getLocalPort());
-    }
+    back = new Endpoint(announced.host(), TestPorts.reserve());
     threads.execute(this::accept);
   }
 

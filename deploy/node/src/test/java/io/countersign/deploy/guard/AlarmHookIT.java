@@ -14,6 +14,7 @@ import io.countersign.deploy.notify.internal.WebhookSecret;
 import io.countersign.device.Alarm;
 import io.countersign.device.Severity;
 import io.countersign.device.ThreatEvent;
+import io.countersign.protocol.testing.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -167,8 +168,7 @@ class AlarmHookIT {
 
   @Test
   void aHookThatIsNotThereHoldsNobodyUp() {
-    int port = server.getAddress().getPort();
-    server.stop(0);
+    int port = TestPorts.reserve();
     AlarmHook hook =
         new AlarmHook(
             URI.create("http://127.0.0.1:" + port), "local", Clock.systemUTC(), List.of());

@@ -14,7 +14,11 @@ import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.device.DeviceLink;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord.PartyEntry;
 import io.countersign.protocol.testing.Firewall;
+import io.countersign.protocol.testing.RingForge;
+import io.countersign.protocol.testing.TestPorts;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.SealedEnvelope;
@@ -23,7 +27,6 @@ import io.countersign.protocol.wire.WireException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Files;
@@ -37,6 +40,7 @@ import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -60,8 +64,8 @@ class LinkIT {
 
   private final ActorTestKit kit = ActorTestKit.create();
   private final Path folder;
-  private final Endpoint address =
-      Endpoint.parse(RING.ring().party(DEVICE).orElseThrow().address());
+  private final Endpoint address = new Endpoint("127.0.0.1", TestPorts.reserve());
+  private final Ring ring = ringWithDeviceAt(address);
   private final TestProbe<SealedEnvelope> device = kit.createTestProbe();
   private final Heard heard = new Heard();
 
@@ -103,10 +107,7 @@ class LinkIT {
       Path keystore = Files.write(folder.resolve(party + ".p12"), RING.keystore(party, passphrase));
       Path file = Files.writeString(folder.resolve(party + ".pass"), new String(passphrase));
       return new RingTls(
-          TlsKeys.read(keystore, file),
-          RING.ring(),
-          PeerPolicy.link(RING.ring(), DEVICE),
-          Clock.systemUTC());
+          TlsKeys.read(keystore, file), ring, PeerPolicy.link(ring, DEVICE), Clock.systemUTC());
     } catch (IOException e) {
       throw new IllegalStateException(e);
     }
@@ -117,10 +118,22 @@ class LinkIT {
     listenAt(address);
   }
 
-  private static int freePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return free.getLocalPort();
-    }
+  private static Ring ringWithDeviceAt(Endpoint address) {
+    RingForge forge = new RingForge(RING);
+    UnaryOperator<PartyEntry> move =
+        p ->
+            p.name().equals(DEVICE)
+                ? new PartyEntry(
+                    p.name(),
+                    p.role(),
+                    address.toString(),
+                    p.identity(),
+                    p.agreement(),
+                    p.tls(),
+                    "",
+                    false)
+                : p;
+    return forge.open(forge.withParties(parties -> parties.stream().map(move).toList()));
   }
 
   private void listenAt(Endpoint at) {
@@ -160,7 +173,7 @@ class LinkIT {
   void aConnectionThatAFirewallForgotIsReplaced() throws Exception {
     // The client accepts the device only at its recorded address, so the firewall takes that.
     Objects.requireNonNull(binding).unbind().toCompletableFuture().join();
-    int hidden = freePort();
+    int hidden = TestPorts.reserve();
     listenAt(new Endpoint(address.host(), hidden));
     try (Firewall firewall = new Firewall(address.port(), address.host(), hidden);
         LinkClient client = client(TestRing.server(1))) {

@@ -10,10 +10,9 @@ import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.testing.TestPorts;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -28,17 +27,15 @@ class KeyTableIT {
   private final Path home;
   private final KeyTable table;
 
-  KeyTableIT(@TempDir Path home) throws IOException {
+  KeyTableIT(@TempDir Path home) {
     this.home = home;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      table =
-          new KeyTable(
-              home,
-              ring,
-              new Endpoint("127.0.0.1", free.getLocalPort()),
-              Clock.systemUTC(),
-              said::add);
-    }
+    table =
+        new KeyTable(
+            home,
+            ring,
+            new Endpoint("127.0.0.1", TestPorts.reserve()),
+            Clock.systemUTC(),
+            said::add);
   }
 
   private Plan plan(String key) throws Exception {

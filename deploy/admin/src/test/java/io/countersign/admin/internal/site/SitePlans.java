@@ -1,22 +1,15 @@
 package io.countersign.admin.internal.site;
 
-import io.countersign.admin.AdminException;
-import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.RingFileReader;
-import io.countersign.deploy.local.internal.Ports;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestPorts;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,29 +19,11 @@ final class SitePlans {
   private static final Map<String, String> ENROLMENTS =
       Stream.of("ada", "bo", "cy").collect(Collectors.toMap(name -> name, CARDS::enrol));
 
-  private static final Set<Integer> GIVEN = ConcurrentHashMap.newKeySet();
-
   private SitePlans() {}
 
   /** Returns the first of five free ports. */
-  static int block() throws IOException {
-    for (int attempt = 0; attempt < 100; attempt++) {
-      int first = Ports.free(1, new SecureRandom()).get(0) / 5 * 5;
-      List<Port> ports = new ArrayList<>();
-      for (int port = first; port < first + 5; port++) {
-        ports.add(new Port("any", new Endpoint("127.0.0.1", port), false));
-        ports.add(new Port("any", new Endpoint("127.0.0.1", port), true));
-      }
-      try {
-        ProbePorts.bind(ports).close();
-        if (GIVEN.add(first)) {
-          return first;
-        }
-      } catch (AdminException taken) {
-        // Try other ports.
-      }
-    }
-    throw new IOException("no five ports are free");
+  static int block() {
+    return TestPorts.reserve(5);
   }
 
   /**

@@ -22,12 +22,12 @@ import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.testing.TestEvidence;
 import io.countersign.protocol.testing.TestMandates;
+import io.countersign.protocol.testing.TestPorts;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -89,10 +89,7 @@ class ConsoleIT {
             secret(folder.resolve("passphrase"), "passphrase".getBytes(UTF_8)));
     NodeRelays relays = new NodeRelays(MADE.ring(), keys, configured, CLOCK);
     Hello hello = new Hello(MADE.pin().hex(), "test", NODE, "", true, false, List.of());
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, loopback)) {
-      port = free.getLocalPort();
-    }
+    int port = TestPorts.reserve();
     URI url = URI.create("https://localhost:" + port);
     List<WebRoute> routes =
         List.of(

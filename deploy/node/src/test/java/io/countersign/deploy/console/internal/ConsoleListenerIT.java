@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.web.internal.WebServer;
+import io.countersign.protocol.testing.TestPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -23,8 +24,8 @@ class ConsoleListenerIT {
 
   @Test
   void namesEachObstacleAndListensOnceNoneIsLeft(@TempDir Path folder) throws IOException {
-    ServerSocket other = new ServerSocket(0, 1, LOOPBACK);
-    int port = other.getLocalPort();
+    int port = TestPorts.reserve();
+    ServerSocket other = new ServerSocket(port, 1, LOOPBACK);
     var console =
         new NodeConfig.Console(
             URI.create("https://localhost:" + port),
