@@ -36,7 +36,8 @@ approved ring manufacturer remove acme
 
 approved member extend --days 900
 says 0 ' card until ' cs ring record
-none "a card was not extended" grep -P " card until (?!$(date -u -d '+900 days' +%Y))" said
+# The end is rounded down to a midnight, and another midnight may have passed since.
+must json '[(.cards[] | fromdate) - now | . / 86400] | min > 898 and max <= 900' cs ring record
 approved member certificate dee --output dee.pem
 approved member certificate amber --share main --output share.pem
 must openssl verify -CAfile "$work/swa.pem" dee.pem share.pem
