@@ -3,8 +3,6 @@ package io.countersign.protocol.testing;
 import io.countersign.protocol.engine.Ci;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +39,7 @@ public final class PostgresServer implements AutoCloseable {
       if (isRoot()) {
         run(List.of("chown", USER, folder.toString()));
       }
-      PostgresServer made = new PostgresServer(binaries.orElseThrow(), folder, freePort());
+      PostgresServer made = new PostgresServer(binaries.orElseThrow(), folder, TestPorts.reserve());
       made.tool("initdb", "-D", made.data(), "-U", USER, "-A", "trust", "-E", "UTF8", "--locale=C");
       made.createCertificate();
       made.serve();
@@ -57,7 +55,7 @@ public final class PostgresServer implements AutoCloseable {
     if (isRoot()) {
       run(List.of("chown", USER, other.toString()));
     }
-    PostgresServer made = new PostgresServer(binaries, other, freePort());
+    PostgresServer made = new PostgresServer(binaries, other, TestPorts.reserve());
     tool(
         "pg_basebackup",
         "-D",
@@ -116,12 +114,6 @@ public final class PostgresServer implements AutoCloseable {
           .max(Comparator.naturalOrder());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
-    }
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
     }
   }
 

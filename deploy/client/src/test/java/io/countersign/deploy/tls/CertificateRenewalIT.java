@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.internal.record.ProposedRecord;
+import io.countersign.protocol.testing.TestPorts;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
 import java.lang.management.LockInfo;
@@ -155,7 +156,8 @@ class CertificateRenewalIT {
     Clock clock = Clock.systemUTC();
     TlsKeys served = new TlsFiles(MADE, COORDINATOR, folder).keys();
     HttpsServer server =
-        HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        HttpsServer.create(
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), TestPorts.reserve()), 0);
     RingTls tls = new RingTls(served, renewed, PeerPolicy.cluster(renewed), clock);
     server.setHttpsConfigurator(
         new HttpsConfigurator(tls.context()) {

@@ -20,6 +20,7 @@ import io.countersign.protocol.log.FileLogStore;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.testing.TestPorts;
 import io.countersign.service.internal.ServiceException;
 import java.io.File;
 import java.io.IOException;
@@ -279,10 +280,7 @@ class AuditIT {
     }
     write(2);
     log.commit(Collections.nCopies(1000, LogEntry.of("call", Map.of())));
-    int port;
-    try (ServerSocket free = new ServerSocket(0, 1, LOOPBACK)) {
-      port = free.getLocalPort();
-    }
+    int port = TestPorts.reserve();
     Path stored = Files.createFile(folder.resolve("stored"));
     String settings =
         """

@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Services;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.testing.TestPorts;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.service.internal.admin.AdminRoutes;
 import io.countersign.service.internal.audit.Audit;
@@ -37,7 +38,6 @@ import io.countersign.service.internal.storage.Storage;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -178,10 +178,8 @@ public final class OperatedService implements AutoCloseable {
    */
   public static void main(String[] args) throws Exception {
     Path folder = Path.of(args[0]);
-    InetSocketAddress address;
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      address = new InetSocketAddress(free.getInetAddress(), free.getLocalPort());
-    }
+    InetSocketAddress address =
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), TestPorts.reserve());
     URI origin = URI.create("https://localhost:" + address.getPort());
     DurableFiles.create(
         folder.resolve("requester.p12"),
