@@ -182,7 +182,7 @@ class AdoptedLocationIT {
       assertThatThrownBy(this::read).hasMessageContaining("damaged");
       Files.writeString(file, "\uFEFF" + good.replace("\n", "\r\n"));
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-rw----"));
-      assertThatThrownBy(this::read).hasMessageContaining("0600");
+      assertThatThrownBy(this::read).hasMessageEndingWith("set mode 0600");
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
     }
 

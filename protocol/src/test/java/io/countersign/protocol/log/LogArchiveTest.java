@@ -102,7 +102,7 @@ class LogArchiveTest {
     move(4);
     for (int number : new int[] {1, 4}) {
       String text = Files.readString(segment(folder, number));
-      Files.writeString(segment(folder, number), text.replace("abc", "abd"));
+      Files.writeString(segment(folder, number), text.replace("\"abc\"", "\"abd\""));
       assertThat(verified(folder)).isInstanceOf(Damaged.class);
       assertThatThrownBy(() -> move(6)).isInstanceOf(LogDamaged.class);
       Files.writeString(segment(folder, number), text);

@@ -31,6 +31,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import javax.crypto.Cipher;
 import javax.crypto.Mac;
 import javax.crypto.spec.GCMParameterSpec;
@@ -141,11 +142,27 @@ abstract class StoreFixture implements KeyStoreService.Host {
     return Enrolment.verified(people.enrol(name)).served(node).sign(people.signer(name));
   }
 
-  /** Sets up TOTP, and returns its first code. */
+  /**
+   * Sets up TOTP, and returns its first code. Passes over a secret that repeats a code within two
+   * hours, because a code that two steps share uses up both.
+   */
   Calls.Factor setUp(String token) {
-    secret =
-        Base32.decode(ok("/factor-setup", new Calls.ByToken(token)).get("totpSecret").asText());
-    return nextCode();
+    for (int offers = 0; offers < 10; offers++) {
+      secret =
+          Base32.decode(ok("/factor-setup", new Calls.ByToken(token)).get("totpSecret").asText());
+      if (hasDistinctCodes(240)) {
+        return nextCode();
+      }
+    }
+    throw new AssertionError("every offered secret repeats a code");
+  }
+
+  private boolean hasDistinctCodes(int steps) {
+    return LongStream.range(0, steps)
+            .mapToObj(i -> Totp.code(secret, Totp.step(now) + i))
+            .distinct()
+            .count()
+        == steps;
   }
 
   Calls.Factor nextCode() {

@@ -150,7 +150,9 @@ class CertificateRequestTest {
             ("\ufeff" + pem.replace("\n", "\r\n")).getBytes(UTF_8),
             pem.getBytes(UTF_16),
             ("0 problems:\n" + pem.replace("\n", " \n> ")).getBytes(UTF_8),
-            pem.replace("\n", " ").replace("CERT", "NEW CERT").getBytes(UTF_8))) {
+            pem.replace("\n", " ")
+                .replace("CERTIFICATE REQUEST", "NEW CERTIFICATE REQUEST")
+                .getBytes(UTF_8))) {
       assertThat(read(saved).subject()).isEqualTo("CN=www");
     }
     refused("holds no certificate request", () -> read(new byte[0]));
