@@ -155,6 +155,9 @@ final class Staffing {
     perhapsUnlock();
   }
 
+  /**
+   * Lists the keys in a fixed order: that of a set differs between JVMs, and would change the run.
+   */
   private void replaceCard(String name, boolean held) {
     SimulatedCard card = people.newCard(name, held);
     Enrolment enrolment = card.enrolment(held, world.now());
@@ -177,7 +180,9 @@ final class Staffing {
                                       enrolment.userKey(),
                                       cardEnd(),
                                       at.revoked(),
-                                      List.copyOf(at.keys()))));
+                                      Founding.KEYS.stream()
+                                          .filter(at.keys()::contains)
+                                          .toList())));
                   return change;
                 }));
   }
