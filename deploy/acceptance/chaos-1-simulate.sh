@@ -16,6 +16,8 @@ simulate "$machines"
 simulate "$people" --people
 simulate "$reshares" --reshare
 simulate "$lives" --lives
+# Most lives have no dealer anyway, so the same seeds would repeat them.
+seed=$((seed + lives))
 simulate "$lives" --lives --no-dealer
 java -Xmx1500m \
   -Dplanted.folder=deploy/acceptance/planted-simulate \

@@ -70,7 +70,10 @@ final class Commands {
       case "device remove" -> remove(typed);
       case "device replace" -> replace(typed);
       case "backup" -> change(typed, ring -> listing(ring, backups(ring, plan(typed))));
-      case "backup seal" -> cast.copies().seal(cast.machines().device(operands.get(0)));
+      case "backup seal" ->
+          typed.has("--follow")
+              ? cast.renewals().follow(cast.machines().device(step.node()))
+              : cast.copies().seal(cast.machines().device(operands.get(0)));
       case "backup restore" -> restore(step.node(), typed.has("--partial"));
       case "backup restore confirm" -> confirm(typed);
       default -> throw cast.calls().broken("I9", "the cure", "repairs nothing: " + step.line());
@@ -196,7 +199,13 @@ final class Commands {
             .distinct()
             .limit(named.size())
             .toList();
-    return new BackupPlan(typed.operands(), custodians, typed.number("--need"), Optional.empty());
+    return new BackupPlan(
+        typed.operands(),
+        custodians,
+        typed.number("--need"),
+        Optional.empty(),
+        /* hot= */ false,
+        typed.has("--renew"));
   }
 
   static List<Custody.Copy> backups(Ring ring, BackupPlan plan) {

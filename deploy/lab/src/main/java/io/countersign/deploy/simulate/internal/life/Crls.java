@@ -55,10 +55,7 @@ final class Crls {
       return;
     }
     Errand forgetful = crl(lists + 1, lists - 1);
-    List<String> approvals =
-        cast.people().actors().stream()
-            .flatMap(actor -> cast.people().approveAside(forgetful, actor).stream())
-            .toList();
+    List<String> approvals = cast.people().approveAside(forgetful);
     boolean signed =
         cast.impostor().sign(forgetful, approvals, cast.impostor().holders(Client.KEY)).isPresent();
     if (signed

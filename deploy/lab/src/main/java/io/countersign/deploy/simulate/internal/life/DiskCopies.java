@@ -9,12 +9,14 @@ import io.countersign.deploy.simulate.internal.storage.SimulatedDisk;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyReceipt;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.log.Restoration;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +44,20 @@ final class DiskCopies {
       Map<String, Octets> files,
       Optional<Ticket> ticket) {}
 
-  record Backup(Custody.Copy listed, Snapshot content, StoredShares shares) {}
+  /**
+   * The file of a listed backup.
+   *
+   * @param ring the ring under the record at which it was sealed
+   */
+  record Backup(
+      Custody.Copy listed, Ring ring, Instant sealed, Snapshot content, StoredShares shares) {
+    /**
+     * Returns the entry that describes this file, since that of a renewing backup names no shares.
+     */
+    Custody.Copy held() {
+      return CopyEntries.sealedAt(ring, listed);
+    }
+  }
 
   DiskCopies(World world, Calls calls, Machines machines, LifeChecker checker) {
     this.world = world;
@@ -54,6 +69,10 @@ final class DiskCopies {
   Snapshot snapshot(DeviceNode device) {
     calls.await(device::isUp, Nemesis.RESTORING.multipliedBy(2));
     world.trace().say(device.name(), "is copied");
+    return directory(device);
+  }
+
+  private Snapshot directory(DeviceNode device) {
     return new Snapshot(
         device,
         device.disk().backUp(),
@@ -81,7 +100,35 @@ final class DiskCopies {
         CopyReceipt.sign(
             ring, listed.id(), "file", signer, world.known().identity(signer), world.now());
     receipts = receipts.with(ring, List.of(receipt));
-    return backups.add(new Backup(listed, content, shares));
+    return backups.add(new Backup(listed, ring, world.now(), content, shares));
+  }
+
+  /**
+   * Replaces the file of a renewing backup, unless the device's shares or locks are not the
+   * record's.
+   */
+  boolean renew(DeviceNode device, Ring own, Custody.Copy listed) {
+    String name = device.name();
+    Snapshot content = directory(device);
+    var file = new Backup(listed, own, world.now(), content, new StoredShares(content.files()));
+    if (!matches(own, file.held(), file.shares())) {
+      return false;
+    }
+    renewed(name).ifPresent(backups::remove);
+    String fingerprint = "file" + CopyEntries.contentTag(own, listed);
+    String receipt =
+        CopyReceipt.sign(
+            own, listed.id(), fingerprint, name, world.known().identity(name), world.now());
+    receipts = receipts.with(machines.ring(), List.of(receipt));
+    world.trace().say(name, "renews its backup at record " + own.sequence());
+    return backups.add(file);
+  }
+
+  /** Returns the file of a device's renewing backup. */
+  Optional<Backup> renewed(String device) {
+    return backupsOf(device).stream()
+        .filter(one -> RenewingBackups.renews(one.listed()))
+        .findFirst();
   }
 
   /** Returns a receipt for each sealed backup. */
@@ -123,12 +170,17 @@ final class DiskCopies {
 
   /** Does what {@code countersign backup restore} does, unless that refuses the backup. */
   boolean restore(Backup backup, boolean partial) {
-    CopyState state = CopyState.of(machines.ring(), backup.listed());
+    CopyState state = CopyState.of(machines.ring(), backup.held());
     if (!state.current() && !(partial && state.state().equals(CopyState.PARTLY_STALE))) {
       return false;
     }
     DeviceNode device = backup.content().device();
-    Ticket ticket = new Ticket(device.name(), backup.listed().id(), "%016x".formatted(++restores));
+    String prefix =
+        RenewingBackups.renews(backup.listed())
+            ? RenewingBackups.restorePrefix(backup.ring(), device.name())
+            : "";
+    Ticket ticket =
+        new Ticket(device.name(), backup.listed().id(), prefix + "%016x".formatted(++restores));
     // The command adds the newer records, so a share is never locked for earlier cards.
     SimulatedDisk.Backup old = backup.content().disk();
     var disk =

@@ -118,6 +118,14 @@ final class Examiner {
     assessment.findings().stream()
         .filter(finding -> finding.state().isFault() && !isFounded(finding, truth))
         .forEach(finding -> errors.add(finding.cause() + " is not true of " + finding.subject()));
+    if (assessment.findings().isEmpty()) {
+      truth.renewing().stream()
+          .filter(device -> truth.withoutBackup().contains(device))
+          .forEach(
+              device ->
+                  errors.add(
+                      "the renewed file of " + device + " does not restore, and nothing says so"));
+    }
     return errors;
   }
 
@@ -160,7 +168,8 @@ final class Examiner {
       case RECORD_UNFINISHED -> !cast.checker().promised(ring.sequence() + 1).isEmpty();
       case LOCK_BEHIND -> truth.ofAnyShare(truth::hasLockOfTooFewPeople);
       case EXPIRY -> truth.hasExpiredCard();
-      case BACKUP_DUE, BACKUP_UNCONFIRMED -> !truth.withoutBackup().isEmpty();
+      case BACKUP_DUE -> !truth.withoutBackup().isEmpty() || truth.hasLateRenewal();
+      case BACKUP_UNCONFIRMED -> !truth.withoutBackup().isEmpty();
       default -> false;
     };
   }

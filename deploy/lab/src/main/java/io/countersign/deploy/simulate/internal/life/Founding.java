@@ -78,11 +78,12 @@ record Founding(
    * Returns the ring whose two keys have this threshold, of at most four devices.
    *
    * @param version that of its later records, and of record 0 if that can have it
+   * @param limited true if the document key has {@link Artifacts#LIMITS}, and so signs no CRLs
    */
-  static Founding of(Threshold threshold, Types types, int version) {
+  static Founding of(Threshold threshold, Types types, int version, boolean limited) {
     int first = Feature.DIRECT_UPGRADE.in(version) ? version : Feature.POLICY.version();
     return MADE.computeIfAbsent(
-        List.of(threshold, types, first), all -> found(threshold, types, first));
+        List.of(threshold, types, first, limited), all -> found(threshold, types, first, limited));
   }
 
   /** Returns the ring for one run. */
@@ -90,7 +91,7 @@ record Founding(
     return new FixtureRing(record, ring, dealt);
   }
 
-  private static Founding found(Threshold threshold, Types types, int version) {
+  private static Founding found(Threshold threshold, Types types, int version, boolean limited) {
     Map<String, LocalFrostKey> frost = new HashMap<>();
     KEYS.stream()
         .filter(name -> !types.of(name).hasDealer())
@@ -121,10 +122,13 @@ record Founding(
       }
       keys.add(
           new RingRecord.KeyEntry(
-              signer.apply(KeyRecord.TYPE, Json.write(metadata(name, sharing, devices))),
+              signer.apply(KeyRecord.TYPE, Json.write(metadata(name, sharing, devices, limited))),
               List.of(PublicRecordEntry.of(sharing))));
     }
     AccessPolicy policy = AccessPolicy.NONE.with(new AccessPolicy.Requester(Client.NAME, "", KEYS));
+    if (limited) {
+      policy = policy.with(Artifacts.LIMITS);
+    }
     List<RingRecord.AgentEntry> agents = new ArrayList<>();
     long end = now.plus(SimulatedCard.VALIDITY).getEpochSecond();
     for (String name : FOUNDERS) {
@@ -170,9 +174,10 @@ record Founding(
     return parties;
   }
 
-  private static KeyRecord metadata(String name, PublicRecord sharing, List<String> devices) {
-    Purposes purposes =
-        Purposes.ofField(name.equals(RingRecord.SWA) ? Purposes.ADMIN : "document,crl");
+  private static KeyRecord metadata(
+      String name, PublicRecord sharing, List<String> devices, boolean limited) {
+    String signs = limited ? Purposes.DOCUMENT : "document,crl";
+    Purposes purposes = Purposes.ofField(name.equals(RingRecord.SWA) ? Purposes.ADMIN : signs);
     List<KeyRecord.Device> holders = new ArrayList<>();
     for (String device : devices) {
       IdentityPublicKey identity = DerivedKeys.of(device, 0).identity().publicKey();

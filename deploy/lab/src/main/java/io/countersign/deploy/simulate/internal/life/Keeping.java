@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ final class Keeping {
   private final List<DiskCopies.Snapshot> snapshots = new ArrayList<>();
   private int newDevices;
   private boolean hasLostDisk;
+  private boolean isProtected;
 
   Keeping(Life.Cast cast, Operator operator) {
     this.operator = operator;
@@ -54,9 +56,24 @@ final class Keeping {
     this.random = world.random("keeping");
   }
 
-  /** Sets a key's unlock mode. */
+  /** Locks the admin key and lists renewing backups in one record, and starts their renewal. */
+  boolean protect() {
+    isProtected = true;
+    boolean signed =
+        administrator.change(
+            "locks the admin key and lists renewing backups",
+            ring ->
+                Commands.listing(ring, backups(ring, Founding.FOUNDERS))
+                    .custody(
+                        custody -> custody.withUnlock(RingRecord.SWA, Custody.Storage.REQUEST)));
+    calls.runFor(REPORTED);
+    machines.alive().forEach(cast.renewals()::follow);
+    return signed;
+  }
+
+  /** Sets a key's unlock mode. The admin key of a protected ring stays locked. */
   void lock() {
-    String key = random.nextInt(3) == 0 ? RingRecord.SWA : Client.KEY;
+    String key = !isProtected && random.nextInt(3) == 0 ? RingRecord.SWA : Client.KEY;
     String mode =
         any(
             List.of(
@@ -212,20 +229,32 @@ final class Keeping {
         administrator.change(
             "lists backups for " + custodians,
             ring -> {
-              List<String> devices = machines.alive().stream().map(Node::name).toList();
               listed.clear();
-              listed.addAll(
-                  Commands.backups(
-                      ring, new BackupPlan(devices, custodians, Optional.of(2), Optional.empty())));
+              listed.addAll(backups(ring, custodians));
               listed.removeIf(
                   copy ->
                       !DiskCopies.matches(
-                          ring, copy, new StoredShares(machines.folder(copy.party()).files())));
+                          ring,
+                          CopyEntries.sealedAt(ring, copy),
+                          new StoredShares(machines.folder(copy.party()).files())));
               return Commands.listing(ring, listed);
             });
-    if (signed) {
+    if (signed && !isProtected) {
       listed.forEach(copy -> copies.seal(machines.device(copy.party())));
     }
+  }
+
+  private List<Custody.Copy> backups(Ring ring, List<String> custodians) {
+    List<String> devices = machines.alive().stream().map(Node::name).toList();
+    return Commands.backups(
+        ring,
+        new BackupPlan(
+            devices,
+            custodians,
+            Optional.of(2),
+            Optional.empty(),
+            /* hot= */ false,
+            /* renew= */ isProtected));
   }
 
   void rollBack() {

@@ -24,6 +24,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -39,9 +40,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Life {
   private static final int EVENTS = 7;
+
+  /** Fewer than {@link #EVENTS}, because opening locks makes each record costly. */
+  private static final int PROTECTED_EVENTS = 4;
+
   private static final int MOST_FAULTS = 2;
   private static final int LAST_TRIES = 4;
   private static final int SIGNING_ONE_IN = 12;
+  private static final int BASIC_ONE_IN = 4;
   private static final Duration WARM_UP = Duration.ofSeconds(3);
   private static final Duration FAULTS = Duration.ofSeconds(2);
 
@@ -58,6 +64,10 @@ public final class Life {
    */
   private static final List<Threshold> SHAPES =
       List.of(new Threshold(2, 3), new Threshold(2, 3), new Threshold(2, 4), new Threshold(3, 4));
+
+  /** The seeds that tests replay for a fault that they once showed. They keep their basic lives. */
+  private static final Set<Long> KNOWN =
+      Set.of(7L, 18L, 28L, 50L, 70L, 96L, 182L, 976L, 1569L, 600170L, 820043L);
 
   /** What can happen, with its weight. */
   enum Event {
@@ -92,9 +102,11 @@ public final class Life {
     LOSE_CUSTODIAN(0),
     REPLACE_BACKED_UP(0),
     STRAND_LOCK_AND_LOSE_DEVICE(0),
-    // Never drawn: Plan.withPauses adds them.
+    // Never drawn: Plan.withPauses and Plan.withProtections add them.
     PAUSE(0),
     RESUME(0),
+    PROTECT(0),
+    OVERSTEP(0),
     // The rest need a hostile coordinator.
     COMMIT_TWICE(4),
     WITHHOLD_RECORD(2),
@@ -109,7 +121,16 @@ public final class Life {
 
   /** What a seed has in store. The choices within each event are drawn when it happens. */
   record Plan(Threshold shape, int version, boolean hostile, boolean faulty, List<Event> events) {
+    /** Returns a seed's plan. Most have all protections. */
     static Plan of(long seed) {
+      Random random = new Random(World.random(seed, "protections").nextLong());
+      return KNOWN.contains(seed) || random.nextInt(BASIC_ONE_IN) == 0
+          ? basic(seed)
+          : basic(seed).withProtections(random);
+    }
+
+    /** Returns a plan whose ring starts with no protection, and mostly with older records. */
+    static Plan basic(long seed) {
       Random random = new Random(World.random(seed, "plan").nextLong());
       boolean hostile = random.nextBoolean();
       List<Event> urn = new ArrayList<>();
@@ -151,6 +172,33 @@ public final class Life {
       }
       return new Plan(shape, Feature.PAUSES.version(), hostile, faulty, all);
     }
+
+    /**
+     * Returns this plan with the newest records, all protections, a pause, and an event that needs
+     * a backup or outdates it. A limited key signs no CRLs, so it gets forbidden requests instead.
+     */
+    private Plan withProtections(Random random) {
+      List<Event> all = new ArrayList<>(events);
+      all.removeAll(List.of(Event.PAUSE, Event.RESUME));
+      all.subList(PROTECTED_EVENTS, all.size()).clear();
+      Collections.replaceAll(all, Event.REVOKE_CERTIFICATE, Event.OVERSTEP);
+      Collections.replaceAll(all, Event.FORGET_REVOCATION, Event.OVERSTEP);
+      all.add(1 + random.nextInt(all.size()), random.nextBoolean() ? Event.REFRESH : Event.RESTORE);
+      int pause = random.nextInt(all.size());
+      all.add(pause, Event.PAUSE);
+      all.add(pause + 2 + random.nextInt(all.size() - pause - 1), Event.RESUME);
+      all.add(0, Event.PROTECT);
+      return new Plan(shape, Versions.RECORDS, hostile, faulty, all);
+    }
+
+    /** Returns true if the ring has a locked admin key, a limited key and renewing backups. */
+    boolean isProtected() {
+      return events.contains(Event.PROTECT);
+    }
+
+    KeyType admin() {
+      return isProtected() && Sodium.isUsable() ? KeyType.ED25519 : KeyType.RSA;
+    }
   }
 
   /** Everybody who takes part. */
@@ -160,6 +208,8 @@ public final class Life {
       LifeChecker checker,
       Machines machines,
       DiskCopies copies,
+      Renewals renewals,
+      Artifacts artifacts,
       People people,
       Requester requester,
       Administrator administrator,
@@ -169,8 +219,10 @@ public final class Life {
       Site site = new Site(world, Optional.of(checker));
       Calls calls = new Calls(world, site.coordinator);
       Machines machines = new Machines(site, founding, checker);
-      People people = new People(world, calls, machines::ring, checker);
-      Requester requester = new Requester(site, calls, people, machines::ring);
+      DiskCopies copies = new DiskCopies(world, calls, machines, checker);
+      Artifacts artifacts = new Artifacts(founding.ring());
+      People people = new People(world, calls, machines::ring, checker, artifacts);
+      Requester requester = new Requester(site, calls, people, artifacts, machines::ring);
       HostileCoordinator impostor = new HostileCoordinator(site, calls, machines);
       site.network.pass(impostor);
       return new Cast(
@@ -178,7 +230,9 @@ public final class Life {
           calls,
           checker,
           machines,
-          new DiskCopies(world, calls, machines, checker),
+          copies,
+          new Renewals(world, machines, copies),
+          artifacts,
           people,
           requester,
           new Administrator(site, calls, requester, machines, checker, version),
@@ -196,11 +250,12 @@ public final class Life {
   private final Keeping keeping;
   private final Crls crls;
   private final Pausing pausing;
+  private final Overstepping overstepping;
   private final Nemesis nemesis;
   private final Random random;
 
   private Life(long seed, Plan plan, Founding.Types types, @Nullable Consumer<String> reader) {
-    Founding founding = Founding.of(plan.shape(), types, plan.version());
+    Founding founding = Founding.of(plan.shape(), types, plan.version(), plan.isProtected());
     this.plan = plan;
     world = World.of(seed, founding.fixture(), Optional.of(caDatabase.path()), reader);
     cast = Cast.of(world, founding, plan.version());
@@ -209,6 +264,7 @@ public final class Life {
     operator = new Operator(cast, examiner, new Commands(cast, staffing));
     keeping = new Keeping(cast, operator);
     crls = new Crls(cast);
+    overstepping = new Overstepping(cast);
     pausing = new Pausing(cast, plan.hostile());
     nemesis = new Nemesis(world, cast.site().network, cast.site().nodes, List.of());
     random = world.random("life");
@@ -220,11 +276,11 @@ public final class Life {
    * @param reader receives the trace line by line; may be null
    */
   public static Outcome run(long seed, @Nullable Consumer<String> reader) {
-    return run(seed, Plan.of(seed), KeyType.RSA, reader);
+    Plan plan = Plan.of(seed);
+    return run(seed, plan, plan.admin(), reader);
   }
 
-  private static Outcome run(
-      long seed, Plan plan, KeyType admin, @Nullable Consumer<String> reader) {
+  static Outcome run(long seed, Plan plan, KeyType admin, @Nullable Consumer<String> reader) {
     boolean edwards =
         seed % 2 == 1 && Feature.ED25519_AND_SSH.in(plan.version()) && Sodium.isUsable();
     var types = new Founding.Types(admin, edwards ? KeyType.ED25519 : KeyType.RSA);
@@ -254,6 +310,7 @@ public final class Life {
       cast.site().close();
       cast.impostor().close();
       cast.machines().close();
+      cast.artifacts().close();
       life.caDatabase.close();
     }
   }
@@ -279,7 +336,8 @@ public final class Life {
       keeping.snapshot();
       for (Event event : plan.events()) {
         world.trace().say("life", event.name());
-        nemesis.planTransient(plan.faulty() ? random.nextInt(MOST_FAULTS + 1) : 0, FAULTS);
+        boolean faulty = plan.faulty() && event != Event.PROTECT;
+        nemesis.planTransient(faulty ? random.nextInt(MOST_FAULTS + 1) : 0, FAULTS);
         cast.calls().runFor(Duration.ofMillis(random.nextInt((int) FAULTS.toMillis())));
         happen(event);
         if (!cast.administrator().forfeited().isEmpty()) {
@@ -287,6 +345,9 @@ public final class Life {
         }
         pausing.tryToSign();
         examine();
+        if (plan.isProtected()) {
+          requireLocks();
+        }
       }
       finish();
     } catch (Calls.Broken broken) {
@@ -306,6 +367,17 @@ public final class Life {
           () ->
               "has a margin of %d, and cannot sign: %s"
                   .formatted(margin, cast.requester().lastState()));
+    }
+  }
+
+  /** Requires that no locked share stays open on a disk once the faults have ended (I1). */
+  private void requireLocks() {
+    for (int tries = 1; !new Truth(cast).exposed().isEmpty(); tries++) {
+      if (tries == LAST_TRIES) {
+        throw cast.calls()
+            .broken("I1", "a locked share", "is outside its lock at " + new Truth(cast).exposed());
+      }
+      cast.calls().runFor(CALMING);
     }
   }
 
@@ -350,6 +422,9 @@ public final class Life {
       }
       case PAUSE -> pausing.pause();
       case RESUME -> pausing.resume();
+      case PROTECT ->
+          require(keeping::protect, () -> "cannot be set up: " + cast.requester().lastState());
+      case OVERSTEP -> overstepping.tryAll();
       case COMMIT_TWICE -> commitTwice();
       case WITHHOLD_RECORD -> withholdRecord();
       case FORGET_REVOCATION -> crls.revokeAndForget();
@@ -382,10 +457,7 @@ public final class Life {
       return;
     }
     Errand errand = cast.requester().errand(order.get());
-    List<String> approvals =
-        cast.people().actors().stream()
-            .flatMap(actor -> cast.people().approveAside(errand, actor).stream())
-            .toList();
+    List<String> approvals = cast.people().approveAside(errand);
     cast.impostor().sign(errand, approvals, cast.impostor().holders(RingRecord.SWA));
     cast.administrator().remember(ring.sequence() + 1, order.get());
     if (random.nextBoolean()) {
@@ -426,6 +498,9 @@ public final class Life {
       require(
           () -> requester.sign(requester.document()),
           () -> "cannot sign with key " + Client.KEY + ": " + requester.lastState());
+      if (plan.isProtected()) {
+        overstepping.tryAll();
+      }
     }
   }
 

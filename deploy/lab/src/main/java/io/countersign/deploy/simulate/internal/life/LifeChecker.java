@@ -25,10 +25,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Checks that no signature of a {@link Life} lacks its quorum (I2), that no record undoes a
- * revocation (I3), and that no old share is destroyed too early (I9). It compares the devices'
- * durable log entries with what people really signed. It reads the records as plain lists, and
- * shares no validation code with the nodes.
+ * Checks that no signature of a {@link Life} lacks its quorum or is outside its key's limits (I2),
+ * that no record undoes a revocation (I3), and that no old share is destroyed too early (I9). It
+ * compares the devices' durable log entries with what people really signed. It reads the records as
+ * plain lists, and shares no validation code with the nodes.
  */
 final class LifeChecker implements QuorumWatch {
   /** The most time between a decision and the date of its log entry. */
@@ -50,6 +50,9 @@ final class LifeChecker implements QuorumWatch {
 
   /** One key {@code device id} for each revocation of a delegation that a device has logged. */
   private final Set<String> revoked = new HashSet<>();
+
+  /** The ids of the requests that are outside their key's limits. */
+  private final Set<String> forbidden = new HashSet<>();
 
   /** The digests of the records for which a device has used its share, by their number. */
   private final Map<Long, Set<String>> promised = new HashMap<>();
@@ -76,6 +79,11 @@ final class LifeChecker implements QuorumWatch {
 
   void signs(String approval, Given what) {
     given.put(approval, what);
+  }
+
+  /** Notes a request for which no device may use its share, whoever approves. */
+  void forbid(Errand errand) {
+    forbidden.add(errand.id().hex());
   }
 
   /** Returns everything that people have approved. */
@@ -178,6 +186,9 @@ final class LifeChecker implements QuorumWatch {
       return;
     }
     SigningRequest request = SignedRequest.again(vote.text("signed"));
+    if (vote.request().filter(forbidden::contains).isPresent()) {
+      trace.broken("I2", device, "signs " + request.name() + " against the limits of its key");
+    }
     if (vote.has("ringRecord")) {
       promised
           .computeIfAbsent(vote.number("ringRecord"), number -> new HashSet<>())

@@ -96,10 +96,7 @@ final class Pausing {
     cast.requester().sign(cast.requester().document());
     if (hostile) {
       Errand document = cast.requester().document();
-      List<String> approvals =
-          cast.people().actors().stream()
-              .flatMap(actor -> cast.people().approveAside(document, actor).stream())
-              .toList();
+      List<String> approvals = cast.people().approveAside(document);
       cast.impostor().sign(document, approvals, cast.impostor().holders(Client.KEY));
     }
   }

@@ -11,11 +11,15 @@ import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedApproval;
+import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.evidence.internal.delegation.Revocation;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
 import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.evidence.internal.quorum.ApprovalV2;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -36,6 +40,7 @@ final class People {
   private final Calls calls;
   private final Supplier<Ring> newest;
   private final LifeChecker checker;
+  private final Artifacts artifacts;
   private final Random random;
   private final Map<String, SimulatedCard> cards = new HashMap<>();
 
@@ -56,11 +61,13 @@ final class People {
     }
   }
 
-  People(World world, Calls calls, Supplier<Ring> newest, LifeChecker checker) {
+  People(
+      World world, Calls calls, Supplier<Ring> newest, LifeChecker checker, Artifacts artifacts) {
     this.world = world;
     this.calls = calls;
     this.newest = newest;
     this.checker = checker;
+    this.artifacts = artifacts;
     this.random = world.random("people");
     Founding.FOUNDERS.forEach(name -> newCard(name, name.equals(Founding.HELD)));
   }
@@ -215,6 +222,41 @@ final class People {
     return decide(errand, actor, new CoordinatorCommand.Chains(Map.of(), Map.of()));
   }
 
+  /** Returns everybody's approvals of a request that the honest coordinator does not have. */
+  List<String> approveAside(Errand errand) {
+    return actors().stream().flatMap(actor -> approveAside(errand, actor).stream()).toList();
+  }
+
+  /** Returns approvals that claim a matching copy, as from programs that check nothing. */
+  List<String> approveUnchecked(Errand errand) {
+    Ring ring = newest.get();
+    SigningRequest request = errand.signed().request();
+    List<String> approvals = new ArrayList<>();
+    for (SimulatedCard card : humans().stream().flatMap(name -> card(name).stream()).toList()) {
+      for (Ring.Party device : ring.inForce(Role.DEVICE)) {
+        var approval =
+            new Approval(
+                Approval.VERSION,
+                errand.id().hex(),
+                device.name(),
+                device.serial(),
+                request.digest(),
+                request.key(),
+                request.purpose(),
+                card.name(),
+                world.now().getEpochSecond(),
+                request.notAfter());
+        approvals.add(
+            ApprovalV2.of(approval, ring.policy().kind(card.name()), "", Via.NONE)
+                .withSeen(Seen.MATCHED)
+                .sign(card.serial(), card::sign)
+                .jws()
+                .text());
+      }
+    }
+    return approvals;
+  }
+
   private List<String> decide(Errand errand, Actor actor, CoordinatorCommand.Chains wanted) {
     Optional<SimulatedCard> card = card(actor.principal());
     Optional<SimulatedCard> own = card(actor.person());
@@ -225,10 +267,17 @@ final class People {
     String request = errand.signed().jws().text();
     List<String> words = new ArrayList<>();
     try {
-      OwnHand hand = hand(errand, actor, card.get(), own.get());
+      Seen seen = artifacts.match(errand) ? Seen.MATCHED : Seen.NOTHING;
+      OwnHand hand = hand(errand, actor, card.get(), own.get(), seen);
       for (SignedApproval one :
           hand.approveAll(
-              errand.id(), request, errand.content(), wanted.byDevice(), SimulatedCard.VALIDITY)) {
+              errand.id(),
+              request,
+              errand.content(),
+              wanted.byDevice(),
+              SimulatedCard.VALIDITY,
+              "",
+              seen)) {
         words.add(one.jws().text());
         checker.signs(
             one.jws().text(),
@@ -251,7 +300,8 @@ final class People {
     return words;
   }
 
-  private OwnHand hand(Errand errand, Actor actor, SimulatedCard card, SimulatedCard own) {
+  private OwnHand hand(
+      Errand errand, Actor actor, SimulatedCard card, SimulatedCard own, Seen seen) {
     Ring ring = newest.get();
     InstantSource clock = world::now;
     if (actor.principal().equals(actor.person())) {
@@ -270,6 +320,9 @@ final class People {
             terms.map(DelegationCertificate::id).orElse(""),
             errand.signed(),
             world.now());
+    if (seen != Seen.NOTHING) {
+      statement = statement.withSeen(seen);
+    }
     Via via =
         new Via(
             actor.certificate(),

@@ -1,6 +1,7 @@
 package io.countersign.deploy.simulate.internal.life;
 
 import akka.actor.typed.ActorRef;
+import io.countersign.client.ToBeSigned;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.CoordinatorCommand.Found;
 import io.countersign.coordinator.CoordinatorCommand.Reply;
@@ -57,6 +58,7 @@ final class Requester {
   private final Site site;
   private final Calls calls;
   private final People people;
+  private final Artifacts artifacts;
   private final Supplier<Ring> newest;
   private final Random random;
   private final Map<Errand, Octets> signatures = new LinkedHashMap<>();
@@ -65,11 +67,12 @@ final class Requester {
   private String lastState = "";
   private boolean careful;
 
-  Requester(Site site, Calls calls, People people, Supplier<Ring> newest) {
+  Requester(Site site, Calls calls, People people, Artifacts artifacts, Supplier<Ring> newest) {
     this.world = site.world;
     this.site = site;
     this.calls = calls;
     this.people = people;
+    this.artifacts = artifacts;
     this.newest = newest;
     this.random = world.random("requester");
   }
@@ -109,6 +112,16 @@ final class Requester {
             content));
   }
 
+  /** Returns the request for a file in a format. */
+  Errand errand(ToBeSigned file) {
+    Octets content = file.content().orElseThrow();
+    var order =
+        new Client.Order(
+            Client.KEY, file.purpose(), file.name(), file.algorithm(), "parallel", content);
+    SigningRequest bare = Client.request(world, random, order, VALIDITY.toSeconds()).request();
+    return known(Client.signed(world, bare.withSubject(file.subject().orElseThrow())), content);
+  }
+
   private Errand known(SignedRequest request, Octets content) {
     site.checker.asks(request.id(), content);
     return new Errand(request, content);
@@ -117,6 +130,9 @@ final class Requester {
   /** Returns the request for a new document. */
   Errand document() {
     String name = "document-" + ++documents;
+    if (artifacts.areLimited()) {
+      return errand(artifacts.build(name, Artifacts.NAMESPACE));
+    }
     return errand(
         Client.KEY, Purposes.DOCUMENT, name, Octets.of(name.getBytes(StandardCharsets.US_ASCII)));
   }
@@ -125,6 +141,15 @@ final class Requester {
   boolean sign(Errand errand) {
     arm(errand.key());
     return isSigned(errand, pursue(errand));
+  }
+
+  /** Submits a request that should fail, asks everybody once, and cancels it. */
+  void tryOnce(Errand errand) {
+    arm(errand.key());
+    calls.<Reply>call(to -> new CoordinatorCommand.Submit(errand.signed(), errand.content(), to));
+    askPeople(errand, /* everybody= */ false);
+    calls.runFor(LOOK);
+    cancel(errand);
   }
 
   private boolean isSigned(Errand errand, Optional<Found> end) {
@@ -156,7 +181,8 @@ final class Requester {
                         one.signed().request().alg(),
                         one.content().length(),
                         one.signed().request().digest(),
-                        one.content()))
+                        one.content(),
+                        one.signed().request().subject()))
             .toList();
     Errand batch = errand(Client.KEY, Batch.PURPOSE, "batch", Batch.of(entries).encode());
     if (isApproved(batch)) {
@@ -183,6 +209,9 @@ final class Requester {
     Errand grant = errand(Client.KEY, Grant.PURPOSE, "grant", terms.encode());
     if (!isApproved(grant)) {
       return;
+    }
+    if (artifacts.areLimited()) {
+      throw calls.broken("I2", "a grant", "is approved, although each file must be compared");
     }
     int signed = 0;
     for (int i = 0; i <= terms.count(); i++) {

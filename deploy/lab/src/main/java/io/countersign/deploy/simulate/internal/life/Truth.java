@@ -7,7 +7,9 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.unlock.Keepers;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -217,8 +219,44 @@ final class Truth {
         .toList();
   }
 
+  /** Returns the devices that have a share and a renewing backup. */
+  List<String> renewing() {
+    return devices().stream()
+        .filter(
+            device ->
+                !ring.keysOf(device).isEmpty() && RenewingBackups.of(ring, device).isPresent())
+        .toList();
+  }
+
+  /** Returns true if a renewing backup has no file of the newest record and the last two days. */
+  boolean hasLateRenewal() {
+    long due = now - Duration.ofDays(2).toSeconds();
+    return renewing().stream()
+        .anyMatch(
+            device ->
+                copies
+                    .renewed(device)
+                    .filter(
+                        file ->
+                            file.ring().sequence() == ring.sequence()
+                                && file.sealed().getEpochSecond() > due)
+                    .isEmpty());
+  }
+
+  /** Returns the running devices that have a locked key's share on disk outside its lock. */
+  List<String> exposed() {
+    return devices().stream()
+        .filter(this::runs)
+        .filter(
+            device ->
+                ring.keysOf(device).stream()
+                    .filter(key -> ring.policy().custody().isLocked(key.name()))
+                    .anyMatch(key -> !lacksShare(key, device) && !hasLock(key, device)))
+        .toList();
+  }
+
   private boolean isRestorable(DiskCopies.Backup backup) {
-    Custody.Copy listed = backup.listed();
+    Custody.Copy listed = backup.held();
     return ring.keysOf(listed.party()).stream().allMatch(key -> opens(backup.shares(), key))
         && listed.custodians().stream().filter(one -> hasCard(one.name(), one.agreement())).count()
             >= listed.need();

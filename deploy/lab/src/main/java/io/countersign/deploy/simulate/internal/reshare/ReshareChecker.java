@@ -72,6 +72,11 @@ public final class ReshareChecker {
     return rings.get(rings.size() - 1);
   }
 
+  /** Returns the ring under a kept record. */
+  public Ring ring(int record) {
+    return rings.get(record);
+  }
+
   public List<String> records() {
     return List.copyOf(records);
   }

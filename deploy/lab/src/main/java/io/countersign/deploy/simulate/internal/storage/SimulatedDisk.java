@@ -193,6 +193,11 @@ public final class SimulatedDisk {
     return new Backup(copies, Map.copyOf(told), entries, Map.copyOf(records), mark);
   }
 
+  /** Returns the number of stored records after record 0. */
+  public int recordCount() {
+    return records.size();
+  }
+
   /** Replaces the log, the records and the mark with a backup. No process may be running. */
   public void restore(Backup backup) {
     segments.clear();

@@ -38,6 +38,7 @@ class LifeTest {
           List.of(Life.Event.ROLL_BACK_OVER_REFRESH),
           List.of(Life.Event.LOSE_CUSTODIAN, Life.Event.REPLACE_DEVICE));
 
+  /** Planted bugs are sought in the basic lives of this many seeds. */
   private static final long HUNTED_SEEDS = 300;
 
   /** Patterns of trace lines that show that these lives do more than fail to change anything. */
@@ -93,7 +94,7 @@ class LifeTest {
       int threads = Runtime.getRuntime().availableProcessors();
       Runs runs =
           Runs.of(
-              seed -> Life.run(seed, null),
+              seed -> Life.run(seed, Life.Plan.basic(seed), KeyType.RSA, null),
               1,
               HUNTED_SEEDS,
               threads,
