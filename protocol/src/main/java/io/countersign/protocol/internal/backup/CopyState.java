@@ -93,14 +93,22 @@ public record CopyState(
         : "current, but " + cardsLeft();
   }
 
-  /** Returns all copies, oldest first. */
+  /** Returns all copies that can have a file, oldest first. */
   public static List<CopyState> all(Ring ring) {
-    return ring.policy().custody().copies().stream().map(copy -> of(ring, copy)).toList();
+    return ring.policy().custody().copies().stream()
+        .filter(copy -> hasFiles(ring, copy.party()))
+        .map(copy -> of(ring, copy))
+        .toList();
   }
 
   /** Returns the best backup and the best standby of each unrevoked party that has any. */
   public static List<CopyState> best(Ring ring) {
     return best(all(ring));
+  }
+
+  /** Returns false for a requester for CI jobs, which has no directory and no private key. */
+  public static boolean hasFiles(Ring ring, String party) {
+    return ring.policy().requester(party).filter(one -> one.oidc() != null).isEmpty();
   }
 
   /** As {@link #best(Ring)}, among copies that are given oldest first. */

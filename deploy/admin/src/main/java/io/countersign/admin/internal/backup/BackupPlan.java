@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.internal.backup.CopyState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
  * The parties to back up, and who can open their copies. With neither custodians nor a standby,
  * each party's last copies are renewed.
  *
- * @param names the parties, or none for all except satellites
+ * @param names the parties, or none for all except satellites and requesters for CI jobs
  * @param custodians people of the ring, custodians of its backups, or paths of enrolment files
  * @param need how many custodians can open a copy; empty for a majority
  * @param standby the enrolment file of a standby machine's card
@@ -91,6 +92,7 @@ public record BackupPlan(
         names.isEmpty()
             ? ring.parties().stream()
                 .filter(party -> !party.revoked() && party.role() != Role.SATELLITE)
+                .filter(party -> CopyState.hasFiles(ring, party.name()))
                 .toList()
             : names.stream().distinct().map(name -> Parties.require(ring, name)).toList();
 

@@ -9,6 +9,7 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.backup.CopyState;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -75,7 +76,7 @@ final class Parties {
   /**
    * Returns a party that can have a backup.
    *
-   * @throws AdminException if it is unknown, revoked or a satellite
+   * @throws AdminException if it is unknown, revoked, a satellite or a requester for CI jobs
    */
   static Ring.Party require(Ring ring, String name) {
     Ring.Party party =
@@ -96,6 +97,12 @@ final class Parties {
       throw new AdminException(
           Reason.REFUSED,
           "a satellite has no backup, because restoring it would switch devices on again: give a lost one new keys with 'countersign node replace'");
+    }
+    if (!CopyState.hasFiles(ring, name)) {
+      throw new AdminException(
+          Reason.REFUSED,
+          name
+              + " has no files to back up, because its CI jobs use their issuer's tokens: leave it out");
     }
     return party;
   }

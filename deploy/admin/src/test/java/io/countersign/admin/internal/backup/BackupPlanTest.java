@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.testing.MockIssuer;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
@@ -37,6 +40,34 @@ class BackupPlanTest {
     people.take(ring, RingChange.of(ring).custody(custody -> custody.with(first)));
 
     assertThat(copies()).extracting(Custody.Copy::custodians).containsExactly(first.custodians());
+  }
+
+  @Test
+  void aRequesterForCiJobsHasNothingToBackUp() throws Exception {
+    new MockIssuer().register(MADE, ring);
+    List<String> custodians = List.of("ada", "ben");
+    var all = new BackupPlan(List.of(), custodians, Optional.empty(), Optional.empty());
+    var named =
+        new BackupPlan(
+            List.of(MockIssuer.REQUESTER), custodians, Optional.empty(), Optional.empty());
+
+    assertThat(all.copies(ring, BackupPlan.WordsCheck.NONE))
+        .extracting(Custody.Copy::party)
+        .contains("device-1")
+        .doesNotContain(MockIssuer.REQUESTER);
+    assertThatThrownBy(() -> named.copies(ring, BackupPlan.WordsCheck.NONE))
+        .hasMessageContaining("has no files");
+  }
+
+  @Test
+  void itsCopyThatAnEarlierReleaseListedNeedsNoFile() throws Exception {
+    new MockIssuer().register(MADE, ring);
+    Custody.Copy device = copies("ada", "ben").get(0);
+    Ring.Party jobs = ring.party(MockIssuer.REQUESTER).orElseThrow();
+    Custody.Copy listed = CopyEntries.draft(ring, jobs, device.kind(), 2, device.custodians());
+    people.take(ring, RingChange.of(ring).custody(custody -> custody.with(device).with(listed)));
+
+    assertThat(CopyState.best(ring)).extracting(CopyState::party).containsExactly("device-1");
   }
 
   @Test

@@ -51,7 +51,9 @@ public final class BackupCommand implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "A device, another node, or a requester.")
   private List<String> names = new ArrayList<>();
 
-  @Option(names = "--all", description = "All members of the ring, except satellites.")
+  @Option(
+      names = "--all",
+      description = "All members of the ring, except satellites and requesters for CI jobs.")
   private boolean all;
 
   @Option(
