@@ -181,6 +181,15 @@ public final class Renewal {
         .formatted(String.join(", ", nodes), Cures.isInstalled(ring, nodes.get(0)) ? "sudo " : "");
   }
 
+  /** Returns true if this machine should renew the backup of a node. */
+  public static boolean covers(RingFolder folder, String node) {
+    try {
+      return Renewer.nodes(folder, SiteApprovers.in(folder).ring()).contains(node);
+    } catch (IOException | AdminException | ConfigException | EvidenceException damagedNode) {
+      return false; // The checks of the node's files name the damage.
+    }
+  }
+
   /** Returns a finding if this machine should renew backups, and does not. */
   public static Optional<Finding> finding(RingFolder folder) {
     if (folder.nodeNames().isEmpty()) {

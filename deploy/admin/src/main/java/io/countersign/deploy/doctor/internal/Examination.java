@@ -1,5 +1,6 @@
 package io.countersign.deploy.doctor.internal;
 
+import io.countersign.admin.internal.backup.Renewal;
 import io.countersign.admin.internal.host.SiteApprovers;
 import io.countersign.admin.internal.ring.LocalFindings;
 import io.countersign.admin.internal.session.RequesterFiles;
@@ -93,10 +94,15 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
     Map<String, Finding> found = new TreeMap<>();
     for (String node : ring.nodeNames()) {
       TokenCheck.of(ring.node(node), site, clock)
-          .map(one -> SiteApprovers.in(ring).isDormant(node) ? ofUnusedNode(one) : one)
+          .map(one -> needsToken(ring, node) ? one : ofUnusedNode(one))
           .ifPresent(one -> found.put(node, one));
     }
     return found;
+  }
+
+  /** Returns false for an unused node, unless its backup is renewed, which reads its secrets. */
+  private static boolean needsToken(RingFolder ring, String node) {
+    return !SiteApprovers.in(ring).isDormant(node) || Renewal.covers(ring, node);
   }
 
   private static Finding ofUnusedNode(Finding one) {
