@@ -1,24 +1,21 @@
 #!/usr/bin/env bash
-# Follows protect-a-device.md at three sites, whose devices have SoftHSM tokens from birth. The ring adds a key, and signs after a reboot
+# Follows protect-a-device.md on the combined ring, whose devices have SoftHSM tokens from birth. The ring adds a key, and signs after a reboot
 # of every site. A copy of a device's directory is useless, and its disk has none of its secrets. Two tokens are wiped, and backups
 # bring every key back.
 # Needs root, and `mvn -Pdist -DskipTests package`.
 # shellcheck source=../library/sites.sh
 . "$(dirname "$0")/../library/sites.sh"
-# shellcheck source=../library/sites-locked.sh
-. "$(dirname "$0")/../library/sites-locked.sh"
+# shellcheck source=../library/sites-combined.sh
+. "$(dirname "$0")/../library/sites-combined.sh"
 # shellcheck source=../library/sites-start.sh
 . "$(dirname "$0")/../library/sites-start.sh"
-# shellcheck source=../library/sites-backups.sh
-. "$(dirname "$0")/../library/sites-backups.sh"
-# shellcheck source=../library/sites-softhsm.sh
-. "$(dirname "$0")/../library/sites-softhsm.sh"
 # shellcheck source=../library/sites-tokens.sh
 . "$(dirname "$0")/../library/sites-tokens.sh"
 
-make_ring_with_tokens
+start_combined_ring
+page_resume "$guides/protect-a-device.md" "$tokens_are_set_up"
 aside make_further_key
-aside set_up_backups
+await_renewed
 sign_after_reboot
 search_disk fra
 try_stolen_copy

@@ -1,21 +1,16 @@
 #!/usr/bin/env bash
-# Follows back-up-and-restore.md at three sites with locked keys. Two refreshes pass with no backup command. Two sites are then destroyed,
+# Follows back-up-and-restore.md on the combined ring. Two refreshes pass with no backup command. Two sites are then destroyed,
 # and come back from the files that had left their hosts by themselves. The restored ring refreshes again. It counts a year's commands and approvals.
 # Needs root, and `mvn -Pdist -DskipTests package`.
 # shellcheck source=../library/sites.sh
 . "$(dirname "$0")/../library/sites.sh"
-# shellcheck source=../library/sites-locked.sh
-. "$(dirname "$0")/../library/sites-locked.sh"
-# shellcheck source=../library/sites-backups.sh
-. "$(dirname "$0")/../library/sites-backups.sh"
+# shellcheck source=../library/sites-combined.sh
+. "$(dirname "$0")/../library/sites-combined.sh"
 # shellcheck source=../library/sites-upkeep.sh
 . "$(dirname "$0")/../library/sites-upkeep.sh"
 
-# shellcheck disable=SC2119 # No further hosts.
-make_locked_ring
-page_turn "$guides/back-up-and-restore.md"
-open_vault
-start_renewal
+start_combined_ring
+page_resume "$guides/back-up-and-restore.md" "$backups_are_set_up"
 
 host_reboot par
 await_up fra ams par
@@ -29,5 +24,6 @@ unlock_main
 check_restore
 refresh_all ada
 await_renewed
+ship_release restored
 require_followed
 count_the_year

@@ -117,13 +117,22 @@ await() {
 
 # count_until TEXT: the number of commands up to that one, counting each host's.
 count_until() { wc -w <<<"${places[*]:0:$(index_of "$1")+1}"; }
-# Every command of the page has been followed at each of its hosts.
+# require_followed [TEXT]: every command of the page, or each up to that one, has been followed at all its hosts.
 require_followed() {
   local index host
   for index in "${!commands[@]}"; do
     for host in ${places[index]}; do
       [ -n "${followed[$index $host]:-}" ] || fail "not run at $host: ${commands[index]}"
     done
+    [ $# -eq 0 ] || [ "$index" -lt "$(index_of "$1")" ] || break
+  done
+}
+# page_resume PAGE TEXT: opens a page that a snapshot's set-up has followed up to that command.
+page_resume() {
+  local index host
+  page_read "$1"
+  for index in $(seq 0 "$(index_of "$2")"); do
+    for host in ${places[index]}; do followed[$index $host]=before; done
   done
 }
 

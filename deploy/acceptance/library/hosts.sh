@@ -6,7 +6,8 @@
 #   on [USER@]HOST COMMAND     runs a shell command in the user's home directory, by default as root
 #   host_user HOST USER        adds a user who may use sudo
 #   host_path HOST PATH        prints where a file of a running host is seen from outside
-#   host_reboot, host_off, host_boot, host_destroy, host_cut, host_mend NAME
+#   host_reboot, host_off, host_boot NAME...
+#   host_destroy, host_cut, host_mend NAME
 #   host_block NAME tcp|udp PORT FROM   drops what arrives there from that host, until host_mend
 #   host_deafen NAME [FROM]             drops all that arrives, or all from that host, until host_mend
 #   host_freeze NAME                    stops all its processes, until host_mend
@@ -66,8 +67,9 @@ on() {
 host_new() {
   local dir=$hosts/$1 address names
   address=192.0.2.$(($(wc -l <"$hosts/names") + 10))
-  mkdir -p "$dir"/{changes,work,root}
-  mount -t overlay overlay -o "volatile,lowerdir=${2:+$hosts/$2/changes:}$HOSTS_ROOT,upperdir=$dir/changes,workdir=$dir/work" "$dir/root"
+  mkdir -p "$dir/changes"
+  echo "${2:-}" >"$dir/template"
+  host_mount "$1"
   echo "$1" >"$dir/root/etc/hostname"
   systemd-id128 new >"$dir/root/etc/machine-id"
   touch "$dir/root/etc/hosts"
@@ -77,16 +79,30 @@ host_new() {
   # The name of a destroyed host moves to the new address. The other hosts have this file mounted, and must never find it empty.
   names=$(sed "/ $1\$/s/^./#/" "$hosts/names")
   printf '%s\n' "$names" "$address $1.example.org $1" 1<>"$hosts/names"
-  echo lan >"$dir/bridge"
+  host_connect "$1"
+  host_boot "$1"
+}
+host_mount() {
+  local dir=$hosts/$1 template
+  template=$(<"$dir/template")
+  mkdir "$dir"/{work,root}
+  mount -t overlay overlay -o "volatile,lowerdir=${template:+$hosts/$template/changes:}$HOSTS_ROOT,upperdir=$dir/changes,workdir=$dir/work" "$dir/root"
+}
+host_connect() {
+  echo lan >"$hosts/$1/bridge"
   ip netns add "$1"
   ip link add name "$1" up master lan type veth peer name eth0 netns "$1"
-  ip -n "$1" address add "$address/24" dev eth0
+  ip -n "$1" address add "$(host_address "$1")/24" dev eth0
   ip -n "$1" link set eth0 up
   ip -n "$1" link set lo up
-  host_boot "$1"
 }
 
 host_boot() {
+  local host
+  for host; do host_power_on "$host"; done
+  for host; do until_true 600 host_has_booted "$host"; done
+}
+host_power_on() {
   [ ! -d "$hosts_cgroup/$1" ] || find "$hosts_cgroup/$1" -depth -type d -delete
   mkdir "$hosts_cgroup/$1"
   (
@@ -97,20 +113,20 @@ host_boot() {
       --capability=CAP_IPC_LOCK --system-call-filter='@memlock landlock_create_ruleset landlock_add_rule landlock_restrict_self'
   ) </dev/null >>"$hosts/$1/console" 2>&1 &
   disown
-  until_true 600 host_has_booted "$1"
 }
 host_has_booted() { [[ $(on "$1" 'systemctl is-system-running --wait') =~ ^(running|degraded)$ ]]; }
 
 host_off() {
-  on "$1" 'systemctl --no-block poweroff' || true
-  until_true 120 host_is_off "$1"
+  local host
+  for host; do on "$host" 'systemctl --no-block poweroff' || true; done
+  for host; do until_true 120 host_is_off "$host"; done
 }
-host_reboot() { host_off "$1" && host_boot "$1"; }
+host_reboot() { host_off "$@" && host_boot "$@"; }
 
 # The host says no goodbye, and its files are gone.
 host_destroy() {
   ip link delete dev "$1"
-  echo 1 >"$hosts_cgroup/$1/cgroup.kill"
+  host_is_off "$1" || echo 1 >"$hosts_cgroup/$1/cgroup.kill"
   until_true 60 host_is_off "$1"
   ip netns delete "$1"
   umount --lazy "$hosts/$1/root"

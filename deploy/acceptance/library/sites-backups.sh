@@ -9,12 +9,19 @@ install_ssh() {
     [ -e "$(host_path "$1" "$file")" ] || install -D "$file" "$(host_path "$1" "$file")"
   done
 }
+# The default key exchange would cost more than the backups.
 open_vault() {
   local site
   host_new vault
   install_ssh vault
-  on vault 'mkdir -p /etc/ssh /run/sshd && useradd --system sshd && ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/key'
-  on vault 'systemd-run --quiet --unit sshd /usr/sbin/sshd -De -f /dev/null -h /etc/ssh/key'
+  on vault 'mkdir -p /etc/ssh && useradd --system sshd && ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/key'
+  on vault 'cat >/etc/systemd/system/sshd.service && systemctl --quiet enable --now sshd' <<'END'
+[Service]
+RuntimeDirectory=sshd
+ExecStart=/usr/sbin/sshd -De -f /dev/null -h /etc/ssh/key -o KexAlgorithms=ecdh-sha2-nistp256
+[Install]
+WantedBy=multi-user.target
+END
   for site in fra ams par; do
     on vault "useradd --create-home --password '*' $site"
     admit "$site"

@@ -12,7 +12,7 @@ ring_findings() {
 host_findings() {
   local command="countersign doctor --card $1.card --connection team.connection"
   [[ ! $1 =~ ^(fra|ams|par)$ ]] || command='sudo countersign doctor'
-  on "user@$1" "COUNTERSIGN_PIN_FILE=.pin $command --format json" >"$work/doctor.json" 2>"$work/doctor.err" || true
+  quick "$1" "$command --format json" >"$work/doctor.json" 2>"$work/doctor.err" || true
   troubles doctor "$1" <"$work/doctor.json"
 }
 troubles() {
@@ -24,11 +24,19 @@ host_of() {
     if .role == "requester" then "ada" elif .role | endswith("card") then .name else .host | split(".")[0] end' "$work/parties.json"
 }
 
-# type_step HOST COMMAND
+# fetch_backup HOST NODE: the operator saves the node's newest file from the store as fetched.backup.
+fetch_backup() {
+  on "user@$1" "sudo -u countersign ssh $1@vault.example.org 'cat \$(ls -t | grep -E -m 1 \"^$2-[0-9a-f]{8}-.*backup$\")' >fetched.backup" </dev/null
+}
+
+# type_step HOST COMMAND PARTY
 type_step() {
   local command=$2 word file status=0
   command=${command//CARD/$1.card} command=${command//CONNECTION/team.connection}
-  [[ $command != *PINFILE* ]] || command=${command//URI/$(token_uri spare)} command=${command//PINFILE/token.pin}
+  [[ $command != *PINFILE* ]] || command=${command//URI/$(token_uri "$1")} command=${command//PINFILE/token.pin}
+  [[ $command != *'restore FILE'* ]] || { fetch_backup "$1" "$3" && command=${command/FILE/fetched.backup}; }
+  [[ $command != *TICKET* ]] || command=${command/TICKET/$(<"$work/tickets")}
+  command=${command/--via COMMAND/--via \'ssh $1@vault.example.org\'} command=${command/--custodians NAMES/--custodians ben,cy,dee}
   [[ $command != *WORDS* ]] || command=${command//WORDS/\"$(cat "$work/words")\"}
   for file in "$work"/carried/*; do
     [ ! -f "$file" ] || [[ $command != *"${file##*/}"* && $file != *.unlock ]] || on "user@$1" "cat >${file##*/}" <"$file"
@@ -41,22 +49,28 @@ type_step() {
   [[ $status =~ ^[04]$ || "$2 $status" == *"doctor 1" ]] || fail "exit $status: $(tail -n 15 "$typed_log")"
   word=$(grep -aoP '^(words)? *\K[a-z]{5}([ -][a-z]{5}){7,}$' "$typed_log" | tr - ' ' | xargs -n 1 | tail -n 16 | xargs || true)
   [[ $2 == *WORDS* ]] || [ -z "$word" ] || echo "$word" >"$work/words"
+  ! word=$(grep -aoP -m 1 'backup restore confirm \K\S+:.*' "$typed_log") || echo "$word" >"$work/tickets"
   for file in $(on "user@$1" "find . -maxdepth 1 -type f -newer .before ! -name '*.card' -printf '%P\n'"); do
-    on "user@$1" "cat $file" >"$work/carried/$file"
+    on "user@$1" "cat $file && rm -f $1.piece" >"$work/carried/$file"
   done
 }
 
 # type_cure FINDING CONDITIONS: types the steps whose condition matches, or those without one if none does.
+# Where the cure depends on a backup, it is used, unless without_backup is set.
 type_cure() {
   local step steps party
   say "$(jq -r '"\(.by): \(.subject): \(.text)"' <<<"$1")"
   rm -rf "$work/carried" && mkdir "$work/carried"
-  mapfile -t steps < <(jq -c --arg holds "$2" '.cure | (map(select(.condition | test($holds))) | select(length > 0)) // map(select(.condition | . == "" or endswith("as current"))) | .[]' <<<"$1")
+  # shellcheck disable=SC2016 # For jq.
+  local choice='def on_backup: "as current$|a copy of it exists$"; def on_none: "no file of it is left$|no copy of it exists$";
+    .cure | map(select(.condition | test(if $without == "" then on_none else on_backup end) | not)) |
+    (map(select(.condition | test($holds))) | select(length > 0)) // map(select(.condition | . == "" or (test("^(an administrator|that backup)")))) | .[]'
+  mapfile -t steps < <(jq -c --arg holds "$2" --arg without "${without_backup:-}" "$choice" <<<"$1")
   [ ${#steps[@]} -gt 0 ] || fail "the finding has no cure: $1"
   for step in "${steps[@]}"; do
     [ -n "$(jq -r .shell <<<"$step")" ] || { say "  by hand: $(jq -r .action <<<"$step")" && continue; }
     party=$(jq -r '.on // ""' <<<"$step")
-    type_step "$(if [ -n "$party" ]; then host_of "$party"; else jq -r .host <<<"$1"; fi)" "$(jq -r .shell <<<"$step")"
+    type_step "$(if [ -n "$party" ]; then host_of "$party"; else jq -r .host <<<"$1"; fi)" "$(jq -r .shell <<<"$step")" "$party"
   done
   for party in ada ben cy dee eve; do on "user@$party" "[ ! -e $party-new.card ] || mv $party-new.card $party.card"; done
 }

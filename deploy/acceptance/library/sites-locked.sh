@@ -19,7 +19,3 @@ make_locked_ring() {
   page_close
   stage "three sites have a locked key"
 }
-unlock_main() {
-  await_up fra ams par
-  typed ada 'countersign key unlock main'
-}

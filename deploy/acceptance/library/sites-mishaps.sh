@@ -11,14 +11,18 @@ files_of() {
 }
 is_node() { [[ $1 != requester && $1 != *card ]]; }
 
-# lose_token NAME HOST: puts the stopped device under a token, and wipes that. A spare token is ready for the cure.
+# lose_token HOST: wipes the site's token. A new one is ready for the cure.
 lose_token() {
-  install_softhsm "$2"
-  on "$2" 'rm -rf /var/lib/softhsm/tokens/*'
-  new_token "$2" first
-  new_token "$2" spare
-  typed "$2" "sudo countersign node protect $1 --token $(token_uri first) --token-pin-file token.pin --without-backup"
-  wipe_token "$2" first
+  wipe_token "$1" "$1"
+  new_token "$1" "$1"
+}
+# destroy_site HOST: its operator prepares a new host with a token and an account at the store.
+destroy_site() {
+  host_destroy "$1"
+  host_new "$1" template
+  install_softhsm "$1"
+  new_token "$1" "$1"
+  admit "$1"
 }
 
 # cause_mishap NAME ROLE MISHAP HOST. The old copy is the one made when the party was stopped; all keys have been used since.
@@ -30,8 +34,8 @@ cause_mishap() {
     stopped) on "$4" "rm -rf /root/old && cp -a $files /root/old" ;;
     old) on "$4" "rm -r $files && cp -a /root/old $files" ;;
     gone) on "$4" "rm -r $files" ;;
-    token) lose_token "$1" "$4" ;;
-    destroyed) host_destroy "$4" && host_new "$4" template && return ;;
+    token) lose_token "$4" ;;
+    destroyed) destroy_site "$4" && return ;;
   esac
   [ "$3" = stopped ] || ! is_node "$2" || on "$4" "systemctl start countersign@$1" 2>/dev/null || true
 }
@@ -59,9 +63,11 @@ finding_on() {
 
 # cell NAME ROLE MISHAP: writes what named the mishap to $work/named.
 cell() {
-  local host finding conditions='^never$' person
+  local host finding conditions='^never$' person without_backup=''
   host=$(host_of "$1")
   [[ ! $3 =~ gone|token|destroyed ]] || conditions='lost|gone'
+  # shellcheck disable=SC2034 # For type_cure.
+  [[ ! $3 =~ gone|destroyed ]] || without_backup=yes
   approvers=()
   for person in ben cy dee; do [ "$person" = "$1" ] || [ ${#approvers[@]} -eq 2 ] || approvers+=("$person"); done
   cause_mishap "$1" "$2" "$3" "$host"
@@ -73,40 +79,14 @@ cell() {
   # A person's card must count again. Ada's does not count for her own requests.
   [[ $2 != *card || $1 == ada ]] || approvers[0]=$1
   use_every_key "$1-$3-$SECONDS"
-  [ "$3" != token ] || drop_token "$(device_at "$host")" "$host"
+  [ "$3" != token ] || has_token "$(device_at "$host")" "$host"
 }
 # device_at HOST: prints the name of its device, which changes with each rebuild.
 device_at() { jq -r --arg host "$1" 'map(select(.role == "device" and (.host | split(".")[0]) == $host))[-1].name' "$work/parties.json"; }
-# drop_token NAME HOST: the cure must have used the spare token. Later cells start without one, as the ring has no backups.
-drop_token() {
-  on "$2" "grep -q spare $(files_of "$1" device)/token.json" || fail "the cure has left $1 without a token"
-  typed "$2" "sudo systemctl stop countersign@$1 && sudo countersign node protect $1 --off && sudo systemctl start countersign@$1"
-  cure_the_rest "$2" '^never$'
-}
+# has_token NAME HOST
+has_token() { on "$2" "test -f $(files_of "$1" device)/token.json" || fail "the cure has left $1 without a token"; }
 
-# After a cell that fails, all hosts are put back, so that the other parties' cells still count.
-for_all_hosts() {
-  local host pids=()
-  for host in fra ams par ada ben cy dee eve; do
-    "$1" "$host" &
-    pids+=("$!")
-  done
-  wait "${pids[@]}"
-}
-state_files='var/lib/countersign home/user etc/systemd/system'
-stop_nodes() { on "$1" "systemctl stop 'countersign*'; systemctl reset-failed"; }
-start_nodes() { on "$1" 'systemctl daemon-reload && systemctl start multi-user.target'; }
-save_host() { on "$1" "tar -C / -c --exclude '*.deb' --warning no-file-ignored $state_files" >"$work/$1.tar"; }
-put_back_host() { on "$1" "cd / && rm -rf root/old $state_files && tar -x" <"$work/$1.tar"; }
-# while_stopped save_host|put_back_host
-while_stopped() {
-  for_all_hosts stop_nodes
-  for_all_hosts "$1"
-  for_all_hosts start_nodes
-  cure_the_rest fra '^never$'
-}
-
-# row NAME ROLE MISHAP...: adds a line for each to $work/table.
+# row NAME ROLE MISHAP...: adds a line for each to $work/table. After a cell that fails, the ring starts anew, so that the others still count.
 row() {
   local mishap result began site host
   host=$(host_of "$1")
@@ -124,7 +104,7 @@ row() {
       for site in fra ams par; do
         on $site "journalctl --quiet --since -$((SECONDS - began))s --unit 'countersign*'" | tee -a "${JOURNALS:-$work}/$1-$mishap.log" | tail -n 4 | cut -c1-250
       done
-      while_stopped put_back_host
+      start_ring_of_all_parties
     fi
   done
 }

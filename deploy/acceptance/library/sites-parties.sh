@@ -1,11 +1,9 @@
 # shellcheck shell=bash disable=SC2154 # sites.sh sets the variables.
-# Makes a ring of sites.sh with a party of each kind, and uses all its keys. Beside the guide's parties it has the approvers' node vault
-# at ams, which holds Eve's card, and the crypto service crypto at par. The key main is locked, and ca is a certificate authority.
-# shellcheck source=sites-typed.sh
-. "$(dirname "${BASH_SOURCE[0]}")/sites-typed.sh"
+# Gives the ring of sites-combined.sh a party of each kind, and uses all its keys. It gets the approvers' node cards at ams, which holds
+# Eve's card, and the crypto service crypto at par. The key ca becomes a certificate authority.
 
 hand_out_connection() {
-  cmp -s "$(host_path ada /home/user/team.connection)" "$(host_path eve /home/user/team.connection)" || send ada team.connection ben cy dee eve
+  cmp -s "$(host_path ada /home/user/team.connection)" "$(host_path eve /home/user/team.connection)" || send ada team.connection ben cy dee eve runner
 }
 
 # add_node HOST NAME NEW_OPTIONS [ADD_OPTIONS]
@@ -19,12 +17,12 @@ add_node() {
   typed "$1" "sudo countersign node install $2.welcome --fingerprint $fingerprint"
 }
 add_held_card() {
-  add_node ams vault '--role agents --address ams.example.org:7200'
-  typed ams 'sudo countersign node configure vault --held-keys ams.example.org:7450'
-  typed ams 'sudo systemctl restart countersign@vault'
-  typed ams 'sudo countersign member invite vault eve'
+  add_node ams cards '--role agents --address ams.example.org:7200'
+  typed ams 'sudo countersign node configure cards --held-keys ams.example.org:7450'
+  typed ams 'sudo systemctl restart countersign@cards'
+  typed ams 'sudo countersign member invite cards eve'
   send ams eve.invitation eve
-  typed eve 'countersign card new eve --held-at vault --invitation eve.invitation'
+  typed eve 'countersign card new eve --held-at cards --invitation eve.invitation'
   send eve eve.enrol ada
   typed ada 'countersign member add eve.enrol --device all'
 }
@@ -54,38 +52,34 @@ add_application() {
 }
 note_terms='--from office --to office --type note --service https://par.example.org:8443 --trust service.pem --user local:app --password-file app.password'
 
-amend_ring_file() {
-  on user@ada "sed -i '/name = main, /a { name = ca, purposes = [ x509, crl ], bits = 2048 }\n{ name = unwrap-main, purpose = unwrap, bits = 2048 }' ring.conf"
-}
-make_ring_of_all_parties() {
-  install_once fra ams par ada ben cy dee eve
-  open_table '--bits 2048'
-  follow 'join --site NAME'
-  close_table
-  await_up fra ams par
-}
 add_all_parties() {
-  local person
-  for person in ada ben cy dee eve; do on "user@$person" "umask 077 && echo 'only for this test' >.pin"; done
-  send ben team.connection ada
-  follow 'key public'
+  start_combined_ring
+  host_new eve template
+  install_quick eve
   add_held_card
   add_service
-  typed ada 'countersign key settings main --unlock arming'
-  typed ada 'countersign key unlock main'
-  typed ada "countersign ca init --key ca --subject 'CN=Example Root' -o root.pem"
+  approved "ca init --key ca --subject 'CN=Example Root' -o root.pem"
   on user@ada 'openssl req -new -newkey ed25519 -nodes -keyout leaf.key -subj /CN=leaf.example.org -addext subjectAltName=DNS:leaf.example.org -out leaf.csr' 2>/dev/null
 }
+# A start locks the key main and seals the service, for which status prints the cures.
+start_ring_of_all_parties() {
+  from_snapshot all-parties add_all_parties
+  start_issuer ada ben cy dee eve runner
+  await_up fra ams par
+  cure_the_rest fra '^never$'
+}
 
-# use_every_key NAME: signs a file and a certificate, decrypts the first day's note, and changes the ring.
+# use_every_key NAME: signs a file, a release and a certificate, decrypts the first day's note, and changes the ring.
 use_every_key() {
-  local uses=() use
-  typed_log=$work/sign.log typed ada "echo $1 >$1 && countersign sign $1 --key main && $(openssl_check "$1")" &
-  uses+=("$!")
-  typed_log=$work/issue.log typed ada "countersign ca issue leaf.csr --key ca --profile server -o $1.pem && openssl verify -CAfile root.pem $1.pem" &
-  uses+=("$!")
-  typed par "countersign service do decrypt $note_terms note.enc --output $1 && cmp $1 note"
-  for use in "${uses[@]}"; do wait "$use"; done
-  typed ada "countersign key limits ca --max-lifetime $((1000 + SECONDS))d"
+  local decrypting
+  typed_log=$work/decrypt.log typed par "countersign service do decrypt $note_terms note.enc --output $1 && cmp $1 note" &
+  decrypting=$!
+  on user@ada "echo $1 >$1"
+  approved "sign $1 --key main"
+  approved "ca issue leaf.csr --key ca --profile server -o $1.pem"
+  on user@ada "$(openssl_check "$1") && openssl verify -CAfile root.pem $1.pem" >/dev/null || fail "the signature or the certificate $1"
+  ship_release "$1"
+  wait "$decrypting"
+  approved "key limits ca --max-lifetime $((1000 + SECONDS))d --yes"
   has_line 'is active' "$typed_log" || fail "the ring made no change: $(cat "$typed_log")"
 }

@@ -1,8 +1,9 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
-# Follows after-a-theft.md on the ring of sites-locked.sh. The thief has the host ci.
+# Follows after-a-theft.md on the ring of sites-combined.sh. The thief has the host ci.
 journal=/var/lib/countersign/fra-coordinator/journal
 
 give_ci_a_grant() {
+  host_new ci template
   typed ci 'countersign node new ci --role requester'
   send ci ci.join ada
   typed ada 'countersign member add-requester ci.join --key main'
@@ -26,11 +27,8 @@ thief_signs() {
 
 # All sites are off at once. The coordinator comes back with its old journal, from before the thief's signature and the pause.
 reboot_sites() {
-  local site
   on fra "systemctl stop countersign@fra-coordinator && rm -r $journal && mv old-journal $journal"
-  for site in fra ams par; do on $site 'systemctl --no-block poweroff' || true; done
-  for site in fra ams par; do until_true 120 host_is_off $site; done
-  for site in fra ams par; do host_boot $site; done
+  host_reboot fra ams par
 }
 
 # thief_is_refused FILE PATTERN

@@ -8,46 +8,13 @@ aside() (
   "$@"
 )
 
-# The guide's command takes the place of one in three-sites.md, so both pages are open during the ceremony.
-make_ring_with_tokens() {
-  local own host
-  page_read "$guides/protect-a-device.md"
-  own=${#commands[@]}
-  page_read "$guides/three-sites.md"
-  install_once fra ams par ada ben cy dee thief
-  for host in fra ams par thief; do install_softhsm $host; done
-  follow usermod
-  follow --init-token
-  follow 'read -rsp'
-  open_table '--bits 2048'
-  follow 'ring join'
-  close_table
-  send ben team.connection ada
-  await_up fra ams par
-  follow 'key public'
-  places=("${places[@]:0:own}") commands=("${commands[@]:0:own}") shown=("${shown[@]:0:own}")
-  stage "three devices have had tokens from birth"
-}
-
-has_finding() { status | has_line "\"$1\""; }
-set_up_backups() {
-  until_true 90 has_finding token-without-backup
-  page_read "$guides/back-up-and-restore.md"
-  open_vault
-  start_renewal
-  ! has_finding token-without-backup || fail "status still says that lost tokens would lose a key"
-}
-
 # sign_with_both FILE: main is locked by cards, and release only by the tokens.
 sign_with_both() {
   typed ada "echo $1 >$1 && countersign sign $1 --key main && $(openssl_check "$1")"
   sign_with_further_key "$1-release"
 }
 sign_after_reboot() {
-  local site
-  for site in fra ams par; do on $site 'systemctl --no-block poweroff' || true; done
-  for site in fra ams par; do until_true 120 host_is_off $site; done
-  for site in fra ams par; do host_boot $site; done
+  host_reboot fra ams par
   unlock_main
   sign_with_both rebooted
   stage "the ring signs after a reboot of every site"
@@ -74,6 +41,8 @@ waits_for_token() { on "$1" "journalctl --quiet --unit countersign@$2" | has_lin
 # The thief has par's whole directory with the PIN, and a token with the same label and PIN. The real device is stopped.
 try_stolen_copy() {
   follow '[par] sudo systemctl stop'
+  host_new thief template
+  install_softhsm thief
   new_token thief par
   on par "tar -C / -c ${site_nodes#/}/par var/lib/countersign/par" | on thief 'tar -C / -x && chown -R countersign: /var/lib/countersign'
   ! try_typed thief 'sudo countersign node protect par --off' || fail "the thief has opened the copy"
@@ -147,5 +116,6 @@ confirm_and_sign() {
   unlock_main
   host_off par
   sign_with_both restored
+  ship_release restored
   stage "backups have brought every key back, under new tokens"
 }

@@ -8,6 +8,8 @@ typed_log=$work/typed.log
 
 # A check in which the connection file changes replaces this.
 hand_out_connection() { :; }
+# approve_as PERSON ID
+approve_as() { in_terminal "$1" "countersign approve $2 --card $1.card --connection team.connection" "$typed_log.$1"; }
 # Approves the requests that the running command has made.
 approve_printed() {
   local id person approving
@@ -17,7 +19,7 @@ approve_printed() {
     echo "$id" >>"$work/approved"
     approving=()
     for person in "${approvers[@]}"; do
-      in_terminal "$person" "countersign approve $id --card $person.card --connection team.connection" "$typed_log.$person" &
+      approve_as "$person" "$id" &
       approving+=("$!")
     done
     for person in "${!approving[@]}"; do
@@ -40,3 +42,8 @@ try_typed() {
   wait "$running_command"
 }
 typed() { try_typed "$@" || fail "exit $? of '$2' at $1: $(tail -n 15 "$typed_log")"; }
+
+unlock_main() {
+  await_up fra ams par
+  typed ada 'countersign key unlock main'
+}

@@ -1,11 +1,12 @@
 // An OpenID Connect issuer on loopback, with the token call of GitHub Actions, for a job of acme/app at the given commit and tag. It prints its URL.
+// MOCK_PORT and MOCK_KEY, a private key in PEM, let it start again as the same issuer.
 import { Buffer } from 'node:buffer';
-import { generateKeyPairSync, sign } from 'node:crypto';
+import { createPublicKey, generateKeyPairSync, sign } from 'node:crypto';
 import { createServer } from 'node:http';
-import { argv } from 'node:process';
+import { argv, env } from 'node:process';
 
 const newKey = () => generateKeyPairSync('rsa', { modulusLength: 2048 });
-let key = newKey();
+let key = env.MOCK_KEY ? { privateKey: env.MOCK_KEY, publicKey: createPublicKey(env.MOCK_KEY) } : newKey();
 const [sha, tag] = argv.slice(2);
 const ref = tag ? `refs/tags/${tag}` : 'refs/heads/main';
 const jobs = {
@@ -35,7 +36,7 @@ function answer({ url, headers }) {
 const server = createServer((request, response) => {
   const body = answer(request);
   response.writeHead(body ? 200 : 403).end(JSON.stringify(body ?? {}));
-}).listen(0, '127.0.0.1', () => {
+}).listen(Number(env.MOCK_PORT ?? 0), '127.0.0.1', () => {
   issuer = `http://127.0.0.1:${server.address().port}`;
   console.log(issuer);
 });

@@ -1,0 +1,81 @@
+# shellcheck shell=bash disable=SC2154 # sites.sh sets the variables.
+# A CI job on the host runner signs a release with the keys packages and code of sites-combined.sh.
+issuer=http://127.0.0.1:7900
+
+# Only an issuer on loopback may use plain HTTP. So each host that asks the mock gets its own, and all have one key.
+# start_issuer HOST...
+start_issuer() {
+  local host
+  for host; do
+    MOCK_PORT=${issuer##*:} MOCK_KEY=$(on runner 'cat issuer.key') nsenter --target "$(host_init "$host")" --net --pid \
+      setsid --fork node "$root/deploy/acceptance/web/mock-issuer.js" 4b825dc642cb6eb9a060e54bf8d69288fbee4904 v2.4.0 >/dev/null 2>&1 3>&-
+  done
+  for host; do until_true 60 on "$host" "exec 3<>/dev/tcp/127.0.0.1/${issuer##*:}"; done
+}
+
+trust_repository() {
+  on runner 'openssl genrsa -out issuer.key 2048'
+  start_issuer ada
+  approved "member add-requester pipeline --key packages,code --oidc-issuer $issuer --oidc-bind-key \
+    --oidc-claim repository_id=123456 --oidc-claim 'ref=refs/tags/v*' --yes"
+  quick ada 'rm team.connection && countersign member connection' >/dev/null 2>&1
+  send ada team.connection ben cy dee runner
+}
+
+certify_release_keys() {
+  approved "key public packages --as openpgp --user-id 'Example Releases' -o packages.asc"
+  approved "ca csr --key code --subject 'CN=Example Releases' -o code.csr"
+  on user@ada "openssl req -x509 -newkey rsa:2048 -noenc -subj '/CN=Example Vendor' -keyout vendor.key -out vendor.pem &&
+    openssl x509 -req -in code.csr -CA vendor.pem -CAkey vendor.key -out code.pem \
+      -extfile <(printf 'keyUsage = digitalSignature\nextendedKeyUsage = codeSigning\n')" 2>/dev/null
+  for file in packages.asc code.pem vendor.pem; do send ada $file runner; done
+  on user@runner 'cat >signing.conf' <<'END'
+from = dist
+signed-paths = true
+one-evidence-file = true
+sign = [
+  { files = "*.tar", as = openpgp, key = packages }
+  { files = "*.bin", as = cms, key = code, certificate = code.pem }
+]
+END
+}
+
+# ci_job WAIT: asks for the release or collects it, from an empty home.
+ci_job() {
+  quick runner "rm -rf .countersign && ACTIONS_ID_TOKEN_REQUEST_URL='$issuer/token?job' ACTIONS_ID_TOKEN_REQUEST_TOKEN=mock \
+    countersign sign --list signing.conf --connection team.connection --wait $1" >"$typed_log" 2>&1
+}
+# approve_release NAME: a job asks for a new release, and two people approve what they have built themselves.
+approve_release() {
+  local host code=0
+  for host in runner "${approvers[@]}"; do
+    on "user@$host" "rm -rf dist signed evidence signing.conf.pending && mkdir dist && echo 'archive $1' >dist/app.tar && echo 'firmware $1' >dist/app.bin"
+  done
+  ci_job 0 || code=$?
+  [[ $code = [45] ]] || fail "exit $code of the job that asks: $(tail -n 15 "$typed_log")"
+  grep -oxE '[0-9a-f]{64}' "$typed_log" >"$work/release.id"
+  compare_and_approve
+}
+compare_and_approve() {
+  local host
+  for host in "${approvers[@]}"; do
+    compared=dist approve_as "$host" "$(<"$work/release.id")" || fail "$host cannot approve the release: $(tail -n 15 "$typed_log.$host")"
+  done
+}
+# A later job collects the release. Its evidence verifies, and gpgv and openssl accept it.
+collect_release() {
+  local there
+  there=$(host_path runner /home/user)
+  ci_job 2m || fail "exit $? of the job that collects: $(tail -n 15 "$typed_log")"
+  gpg --homedir "$work" --dearmor <"$there/packages.asc" >"$work/packages.gpg"
+  {
+    quick runner 'countersign verify --list signing.conf --ring team.connection --require compared=2 --require tag=v2.4.0 &&
+      openssl cms -verify -binary -inform DER -in signed/app.bin.p7s -content dist/app.bin -CAfile vendor.pem -purpose any' &&
+      gpgv --keyring "$work/packages.gpg" "$there/signed/app.tar.asc" "$there/dist/app.tar"
+  } >"$typed_log" 2>&1 || fail "the release does not verify: $(tail -n 15 "$typed_log")"
+}
+# ship_release NAME
+ship_release() {
+  approve_release "$1"
+  collect_release
+}
