@@ -13,6 +13,7 @@ await_renewed
 quick ada 'countersign status' || fail "the ring is not good"
 on fra 'countersign doctor' >"$work/doctor" 2>&1 || fail "doctor at fra: $(cat "$work/doctor")"
 
+# shellcheck disable=SC2154 # The library sets it.
 asks_for_approval_again() { ! ci_job 2s && has_line 'ben must approve again' "$typed_log"; }
 approve_release first
 host_reboot fra ams par

@@ -118,6 +118,7 @@ await() {
 # count_until TEXT: the number of commands up to that one, counting each host's.
 count_until() { wc -w <<<"${places[*]:0:$(index_of "$1")+1}"; }
 # require_followed [TEXT]: every command of the page, or each up to that one, has been followed at all its hosts.
+# shellcheck disable=SC2120 # Most callers mean the whole page.
 require_followed() {
   local index host
   for index in "${!commands[@]}"; do

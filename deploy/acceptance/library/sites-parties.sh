@@ -3,7 +3,8 @@
 # Eve's card, and the crypto service crypto at par. The key ca becomes a certificate authority.
 
 hand_out_connection() {
-  cmp -s "$(host_path ada /home/user/team.connection)" "$(host_path eve /home/user/team.connection)" || send ada team.connection ben cy dee eve runner
+  host_is_off eve ||
+    cmp -s "$(host_path ada /home/user/team.connection)" "$(host_path eve /home/user/team.connection)" || send ada team.connection ben cy dee eve runner
 }
 
 # add_node HOST NAME NEW_OPTIONS [ADD_OPTIONS]
