@@ -3,6 +3,7 @@ package io.countersign.admin.internal.device;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import java.io.IOException;
@@ -44,7 +45,27 @@ public record PendingRefreshes(Path directory, Clock clock) {
     if (!note.matches()) {
       return !line.equals(sharing(key)); // Earlier releases noted no record.
     }
-    return !note.group(1).equals(sharing(key)) && ring.sequence() <= Long.parseLong(note.group(2));
+    return !note.group(1).equals(sharing(key))
+        && ring.sequence() <= Long.parseLong(note.group(2))
+        && endsWithNotedCommit(ring);
+  }
+
+  /**
+   * Returns true if the latest record has replaced a noted sharing. The noted number of records is
+   * only a bound, because one record may commit several keys.
+   */
+  private boolean endsWithNotedCommit(Ring ring) throws IOException {
+    for (Ring.KeySet key : ring.keys()) {
+      List<Ring.KeySet> former = KeyEpochs.former(ring, key);
+      if (!former.isEmpty()
+          && KeyEpochs.since(ring, key).getEpochSecond() == ring.record().issued()
+          && Files.exists(file(key))
+          && TextFile.line(file(key), Jws.MAX_CHARS)
+              .startsWith(sharing(former.get(former.size() - 1)))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**
