@@ -484,6 +484,12 @@
                     </data>
                     <data>
                       <type>link</type>
+                      <linkName>/usr/bin/countersign-store</linkName>
+                      <linkTarget>../lib/countersign/bin/countersign-store</linkTarget>
+                      <symlink>true</symlink>
+                    </data>
+                    <data>
+                      <type>link</type>
                       <linkName>/usr/share/man/man1/countersign-gpg.1.gz</linkName>
                       <linkTarget>countersign-key-openpgp-gpg.1.gz</linkTarget>
                       <symlink>true</symlink>

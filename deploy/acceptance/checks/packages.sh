@@ -9,6 +9,9 @@ unpacked=$(echo "$work"/opt/countersign-*)
 installed=$unpacked/bin/countersign
 [ "$("$installed" --version)" = "$("$work/deb/usr/bin/countersign" --version)" ] || fail "the packages have different versions"
 COUNTERSIGN_GPG_OPTS=--help "$work/deb/usr/bin/countersign-gpg" --detach-sign | has_line 'arguments of gpg' || fail "countersign-gpg does not start"
+for store in "$unpacked/bin/countersign-store" "$work/deb/usr/bin/countersign-store"; do
+  HOME=$work SSH_ORIGINAL_COMMAND=list "$store" serve | has_line "^countersign-store 1" || fail "$store does not answer"
+done
 
 for jar in "$unpacked"/{lib,tools}/*.jar; do
   case $jar in *-SNAPSHOT.jar) continue ;; esac

@@ -5,26 +5,39 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
- * A directory on another host that keeps backups. The operator's command runs shell commands there,
- * as {@code ssh HOST} does. The host is not trusted, so its answers are limited in size and time.
- *
- * @param via a shell command, which gets the remote command as one further argument
+ * A directory on another host that keeps backups, reached by the operator's command, such as {@code
+ * ssh HOST}. A plain store runs shell commands. An append-only one answers through the forced
+ * command {@code countersign-store}. Neither is trusted, so answers are limited in size, time and
+ * form.
  */
-record BackupStore(String via) {
+final class BackupStore {
   private static final Duration ANSWER = Duration.ofMinutes(1);
   private static final Duration TRANSFER = Duration.ofMinutes(10);
   private static final int MAX_ANSWER = 1 << 20;
@@ -40,19 +53,148 @@ record BackupStore(String via) {
 
   private static final String UNITS = "ls /etc/systemd/system/multi-user.target.wants; true";
 
+  /** Asks either kind of store: a shell skips the first command, and the forced one the rest. */
+  private static final String GREETING = ": list; " + IDENTITY + "; " + UNITS;
+
+  private static final String APPEND_ONLY = "countersign-store 1";
+
+  /** Lists a plain store, with the stat of GNU or of BSD. */
+  private static final String STAT =
+      "sh -c 'for f in *.backup earlier/*.backup; do if [ -f \"$f\" ]; then stat -c \"%Y %s %n\" -- \"$f\" || stat -f \"%m %z %N\" -- \"$f\" || exit; fi; done'";
+
+  private static final Pattern FILE =
+      Pattern.compile(
+          "([0-9]{1,11}|[0-9T:-]{19}Z) ([0-9]{1,15}) (?:([0-9a-f]{64}) )?((?:earlier/)?[A-Za-z0-9-]{1,100}\\.backup)");
+  private static final Pattern NODE =
+      Pattern.compile(
+          "(?:earlier/)?([a-z0-9-]{1,32})-[0-9a-f]{8}-(?:[0-9]{8}T[0-9]{9}Z-r[0-9]+|[1-7])\\.backup");
+  private static final Pattern USED = Pattern.compile("used=([0-9]{1,9})");
+  private static final int EXIT_FULL = 73;
+  private static final int EXIT_SSH = 255;
+
+  /** The ways in which a store fails. */
+  enum Trouble {
+    FULL,
+    UNREACHABLE,
+    OTHER;
+
+    /** Returns nothing for a failure that is not the store's. */
+    static Optional<Trouble> of(Throwable thrown) {
+      return thrown instanceof Failure failure ? Optional.of(failure.trouble) : Optional.empty();
+    }
+  }
+
+  private static final class Failure extends AdminException {
+    private static final long serialVersionUID = 1L;
+    private final Trouble trouble;
+
+    Failure(Trouble trouble, String message) {
+      super(Reason.LOCAL, message);
+      this.trouble = trouble;
+    }
+  }
+
+  /**
+   * A file in the store.
+   *
+   * @param name safe in a terminal and in a command; it may start with {@code earlier/}
+   * @param time its arrival by the store's clock, which a site can forge only in a plain store
+   * @param fingerprint as {@link BackupFile#fingerprint}; a plain store gives none
+   */
+  record Stored(String name, Instant time, long size, Optional<String> fingerprint) {
+    /** Returns the node that a renewed file's name claims. Only its signed header proves that. */
+    Optional<String> node() {
+      return Optional.of(NODE.matcher(name)).filter(Matcher::matches).map(form -> form.group(1));
+    }
+  }
+
+  /**
+   * The content of a store.
+   *
+   * @param files oldest first
+   * @param percentUsed of the nearer quota; 0 for a plain store
+   */
+  record Listing(boolean isAppendOnly, List<Stored> files, int percentUsed) {
+    List<String> names() {
+      return files.stream().map(Stored::name).toList();
+    }
+  }
+
   private interface Reader<T> {
     T read(InputStream in) throws IOException;
   }
 
+  private final String via;
+  private @Nullable List<String> greeting;
+
   /**
-   * Refuses this host, with which the files would be lost, and a host with a coordinator's unit.
+   * @param via a shell command, which gets the remote command as one further argument
    */
-  void requireElsewhere(List<String> coordinators) throws IOException, InterruptedException {
-    List<String> there = lines(IDENTITY + "; " + UNITS);
+  BackupStore(String via) {
+    this.via = via;
+  }
+
+  String via() {
+    return via;
+  }
+
+  /** Tells the store's kind at the last listing, and asks if there was none. */
+  boolean isAppendOnly() throws IOException, InterruptedException {
+    return (greeting == null ? greet() : greeting).contains(APPEND_ONLY);
+  }
+
+  Listing list() throws IOException, InterruptedException {
+    return listing(greet());
+  }
+
+  private List<String> greet() throws IOException, InterruptedException {
+    List<String> there = lines(GREETING);
     if (there.stream().noneMatch(line -> line.startsWith(HOST))) {
       throw failure(
           "does not run its argument in a shell: give --via a command like 'ssh USER@HOST'");
     }
+    greeting = there;
+    return there;
+  }
+
+  private Listing listing(List<String> there) throws IOException, InterruptedException {
+    boolean appendOnly = there.contains(APPEND_ONLY);
+    List<String> entries = appendOnly ? there : lines(STAT);
+    return new Listing(
+        appendOnly,
+        entries.stream()
+            .map(FILE::matcher)
+            .filter(Matcher::matches)
+            .map(this::stored)
+            .sorted(Comparator.comparing(Stored::time))
+            .toList(),
+        there.stream()
+            .map(USED::matcher)
+            .filter(Matcher::matches)
+            .mapToInt(used -> Integer.parseInt(used.group(1)))
+            .findFirst()
+            .orElse(0));
+  }
+
+  private Stored stored(Matcher line) {
+    String time = line.group(1);
+    try {
+      return new Stored(
+          line.group(4),
+          time.endsWith("Z") ? Instant.parse(time) : Instant.ofEpochSecond(Long.parseLong(time)),
+          Long.parseLong(line.group(2)),
+          Optional.ofNullable(line.group(3)));
+    } catch (DateTimeParseException e) {
+      throw failure("lists the impossible date " + time + ": check the store");
+    }
+  }
+
+  /**
+   * Lists the store. Refuses this host, with which the files would be lost, and a host with a
+   * coordinator's unit.
+   */
+  Listing requireElsewhere(List<String> coordinators) throws IOException, InterruptedException {
+    List<String> there = greet();
     if (!Collections.disjoint(there, new BackupStore("sh -c").lines(IDENTITY))) {
       throw failure(
           "stays on this host, with which the backups would be lost: give --via another host");
@@ -62,17 +204,81 @@ record BackupStore(String via) {
       throw failure(
           "leads to a coordinator's host, where backups must not gather: give --via another host");
     }
+    return listing(there);
   }
 
   List<String> names() throws IOException, InterruptedException {
-    return lines("ls");
+    return isAppendOnly() ? list().names() : lines("ls");
   }
 
-  /** Sends a file under a temporary name, reads it back, and only then gives it its own name. */
+  /** Copies a file to {@code target}, which only its owner can read. A failure leaves no part. */
+  void fetch(Stored file, Path target) throws IOException, InterruptedException {
+    Path directory = Objects.requireNonNull(target.toAbsolutePath().getParent());
+    if (file.size() > Files.getFileStore(directory).getUsableSpace()) {
+      throw failure(
+          "lists %s with %d bytes, which do not fit into %s: make room there"
+              .formatted(file.name(), file.size(), directory));
+    }
+    String command = (isAppendOnly() ? "get " : "cat ./") + file.name();
+    Path part = Files.createTempFile(directory, ".fetching", "");
+    try (OutputStream out = Files.newOutputStream(part)) {
+      long size =
+          run(command, ProcessBuilder.Redirect.PIPE, TRANSFER, in -> copy(in, out, file.size()));
+      if (size != file.size()) {
+        throw failure("gives only a part of " + file.name() + ": check the store's disk");
+      }
+      Files.move(part, target, StandardCopyOption.ATOMIC_MOVE);
+    } finally {
+      Files.deleteIfExists(part);
+    }
+  }
+
+  private static long copy(InputStream in, OutputStream out, long limit) throws IOException {
+    long size = 0;
+    for (byte[] block = in.readNBytes(BLOCK); block.length > 0; block = in.readNBytes(BLOCK)) {
+      size += block.length;
+      if (size > limit) {
+        throw new IOException("the file is longer than listed");
+      }
+      out.write(block);
+    }
+    return size;
+  }
+
+  /** Returns the SHA-256 of a whole file, which unlike its fingerprint covers the signature. */
+  static String sha256(Path file) throws IOException {
+    try (InputStream in = Files.newInputStream(file)) {
+      MessageDigest digest = MessageDigest.getInstance("SHA-256");
+      new DigestInputStream(in, digest).transferTo(OutputStream.nullOutputStream());
+      return HexFormat.of().formatHex(digest.digest());
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this Java runtime lacks SHA-256", e);
+    }
+  }
+
+  /**
+   * Sends a file and reads it back. It gets its own name only once it is whole.
+   *
+   * @param temporary its name in a plain store until then
+   */
   void put(Path file, String temporary) throws IOException, InterruptedException {
+    ProcessBuilder.Redirect content = ProcessBuilder.Redirect.from(file.toFile());
+    if (isAppendOnly()) {
+      run(
+          "put " + file.getFileName() + " " + Files.size(file) + " " + sha256(file),
+          content,
+          TRANSFER,
+          BackupStore::text);
+      run(
+          "get " + file.getFileName(),
+          ProcessBuilder.Redirect.PIPE,
+          TRANSFER,
+          in -> requireEqual(file, in));
+      return;
+    }
     run(
-        "umask 077 && cat >" + temporary + " && sync " + temporary,
-        ProcessBuilder.Redirect.from(file.toFile()),
+        "umask 077 && cat >" + temporary + " && sync " + temporary + " || exit " + EXIT_FULL,
+        content,
         TRANSFER,
         BackupStore::text);
     run("cat " + temporary, ProcessBuilder.Redirect.PIPE, TRANSFER, in -> requireEqual(file, in));
@@ -132,16 +338,12 @@ record BackupStore(String via) {
                 .get(ANSWER.toSeconds(), TimeUnit.SECONDS)
                 .replaceAll("[\\p{C}\\s]+", " ")
                 .strip();
-        throw failure(
-            "exits with %d (%s): make it work for the user %s, without a question"
-                .formatted(
-                    exit,
-                    said.substring(Math.max(0, said.length() - MAX_ERROR)),
-                    System.getProperty("user.name")));
+        throw exited(exit, said.substring(Math.max(0, said.length() - MAX_ERROR)));
       }
       return answer;
     } catch (TimeoutException late) {
-      throw failure("does not finish in time: check the network and the store");
+      throw failure(
+          Trouble.UNREACHABLE, "does not finish in time: check the network and the store");
     } catch (ExecutionException e) {
       throw failure(
           "gives a wrong answer (%s): check the store's disk, and that its shell prints nothing at login"
@@ -167,6 +369,23 @@ record BackupStore(String via) {
   }
 
   private AdminException failure(String what) {
-    return new AdminException(Reason.LOCAL, "'" + via + "' " + what);
+    return failure(Trouble.OTHER, what);
+  }
+
+  private AdminException failure(Trouble trouble, String what) {
+    return new Failure(trouble, "'" + via + "' " + what);
+  }
+
+  private AdminException exited(int exit, String said) {
+    if (exit == EXIT_FULL) {
+      return failure(
+          Trouble.FULL,
+          "leads to a store that is full or cannot be written (%s): have its owner make room"
+              .formatted(said));
+    }
+    return failure(
+        exit == EXIT_SSH ? Trouble.UNREACHABLE : Trouble.OTHER,
+        "exits with %d (%s): make it work for the user %s, without a question"
+            .formatted(exit, said, System.getProperty("user.name")));
   }
 }
