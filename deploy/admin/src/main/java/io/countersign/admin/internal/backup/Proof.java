@@ -105,7 +105,9 @@ public record Proof(
         return waiting.get();
       }
       release.end();
-      return new Proved(VerifiedBackup.conclude(folder, known, trust, files, checks, listener));
+      return new Proved(
+          VerifiedBackup.conclude(
+              folder, known, trust, files, checks, /* locksOpened= */ true, listener));
     } finally {
       checks.values().forEach(ShareCheck::forget);
     }

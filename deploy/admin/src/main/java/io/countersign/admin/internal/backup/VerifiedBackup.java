@@ -18,6 +18,8 @@ import java.util.Map;
  *
  * @param record the record by which it was judged
  * @param opened true if cards decrypted it
+ * @param prune the command that deletes its predecessors in an append-only store; empty unless it
+ *     is a current file of a renewing backup, all of whose shares were opened
  */
 public record VerifiedBackup(
     String file,
@@ -26,7 +28,8 @@ public record VerifiedBackup(
     long record,
     CopyState copy,
     boolean opened,
-    List<String> shares) {
+    List<String> shares,
+    String prune) {
 
   /**
    * Checks that backups are intact and current, and signs receipts for them. With cards, it also
@@ -51,7 +54,14 @@ public record VerifiedBackup(
           one.getKey().open(one.getValue().key(), content -> Archive.read(content, check));
         }
       }
-      return conclude(RingFolder.of(home, name), ring, trust, files, checks, listener);
+      return conclude(
+          RingFolder.of(home, name),
+          ring,
+          trust,
+          files,
+          checks,
+          /* locksOpened= */ false,
+          listener);
     } finally {
       checks.values().forEach(ShareCheck::forget);
     }
@@ -75,27 +85,48 @@ public record VerifiedBackup(
       BackupTrust trust,
       List<BackupFile> files,
       Map<BackupFile, ShareCheck> decrypted,
+      boolean locksOpened,
       Listener listener)
       throws IOException, InterruptedException {
     List<VerifiedBackup> results = new ArrayList<>();
     for (BackupFile file : new LinkedHashSet<>(files)) {
       Custody.Copy copy = Copies.requireRestorable(ring, file, trust.partial());
       ShareCheck check = decrypted.get(file);
-      List<String> shares =
-          check == null ? List.of() : check.require(copy.party(), CopyState.usableKeys(ring, copy));
+      List<Ring.KeySet> keys = CopyState.usableKeys(ring, copy);
+      List<String> shares = check == null ? List.of() : check.require(copy.party(), keys);
       CopyState held = CopyState.of(ring, copy);
       Custody.Copy listed = ring.policy().custody().copy(file.header().copy()).orElseThrow();
+      CopyState state = CopyState.of(ring, listed).with(held.state(), held.reason()).byCards();
+      boolean proved =
+          check != null
+              && (locksOpened || keys.stream().allMatch(key -> check.lock(key).isEmpty()));
       results.add(
           new VerifiedBackup(
               file.path().toString(),
               file.fingerprint(),
               file.header().time().toString(),
               ring.sequence(),
-              CopyState.of(ring, listed).with(held.state(), held.reason()).byCards(),
+              state,
               check != null,
-              shares));
+              shares,
+              proved && state.renews() && state.current() ? pruneCommand(file) : ""));
     }
     new ReceiptExchange(folder, ring).confirm(files, listener);
     return results;
+  }
+
+  /**
+   * Names the file by its signed header, because a thief may have stored it under another node's
+   * name.
+   */
+  private static String pruneCommand(BackupFile file) throws IOException {
+    BackupHeader header = file.header();
+    return "countersign-store prune %s-%.8s-%s-r%s.backup %s"
+        .formatted(
+            header.party(),
+            header.fingerprint(),
+            Sealer.time(header),
+            header.record(),
+            BackupStore.sha256(file.path()));
   }
 }

@@ -18,6 +18,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.internal.unlock.LockFile;
@@ -136,6 +137,12 @@ class ProofIT {
     records.add(
         new TestPeople(MADE)
             .take(ring, RingChange.of(ring).custody(custody -> custody.with(copy))));
+    return backup(copy, lock);
+  }
+
+  private Path backup(Custody.Copy copy, LockFile lock) throws IOException {
+    String device = copy.party();
+    List<Custody.Custodian> custodians = copy.custodians();
     Map<String, byte[]> files = shares(RingRecord.SWA, 1);
     files.put("main.lock", Json.write(lock));
     ByteArrayOutputStream content = new ByteArrayOutputStream();
@@ -215,6 +222,52 @@ class ProofIT {
     assertThatThrownBy(() -> last.of(files)).hasMessageContaining("no open request");
     proof(List.of()).of(files);
     assertThatThrownBy(() -> last.of(files)).hasMessageContaining("answers another request");
+  }
+
+  @Test
+  void onlyAFullProofGivesTheCommandThatPrunes(@TempDir Path vault) throws Exception {
+    TestPeople people = new TestPeople(MADE);
+    records.add(people.upgrade(ring, 6));
+    Custody.Copy copy =
+        new Custody.Copy(
+            "auto-01234567",
+            DEVICE,
+            RenewingBackups.KIND,
+            2,
+            Stream.of(ADA, BEN)
+                .map(one -> new Custody.Custodian(one.name(), one.spki().hex()))
+                .toList(),
+            List.of(),
+            List.of());
+    records.add(people.take(ring, RingChange.of(ring).custody(all -> all.with(copy))));
+    List<Path> files = List.of(backup(copy, lock(1)));
+    for (Proof part : List.of(proof(List.of()), proof(List.of(ADA, BEN)))) {
+      assertThat(
+              VerifiedBackup.of(
+                      part.home(), part.ring(), part.trust(), files, part.cards(), lines::add)
+                  .get(0)
+                  .prune())
+          .isEmpty();
+    }
+    String stem = DEVICE + "-" + ring.genesis().hex().substring(0, 8);
+    Path earlier = Files.createFile(vault.resolve(stem + "-19700101T000000000Z-r2.backup"));
+    Path stored = Files.copy(files.get(0), vault.resolve(stem + "-19700101T000000001Z-r2.backup"));
+
+    VerifiedBackup proved =
+        ((Proof.Proved) proof(List.of(ADA, BEN, CY)).of(files)).backups().get(0);
+    Process owner =
+        new ProcessBuilder(
+                "sh",
+                "-c",
+                "export HOME='%s' PATH='%s':$PATH; %s && countersign-store list"
+                    .formatted(vault, BackupStoreIT.SCRIPT.getParent(), proved.prune()))
+            .redirectErrorStream(true)
+            .start();
+
+    assertThat(owner.getInputStream())
+        .asString(StandardCharsets.UTF_8)
+        .contains(proved.fileFingerprint() + " " + stored.getFileName());
+    assertThat(earlier).doesNotExist();
   }
 
   @Test

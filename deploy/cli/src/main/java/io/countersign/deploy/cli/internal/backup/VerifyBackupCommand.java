@@ -117,5 +117,10 @@ final class VerifyBackupCommand implements Callable<Integer> {
                             result.copy().need(), String.join(", ", result.copy().custodians()))));
     Console.print("  fingerprint " + result.fileFingerprint());
     result.shares().forEach(line -> Console.print("  " + line));
+    if (!result.prune().isEmpty()) {
+      Console.print(
+          "  once every device's file is proved, an append-only store's owner deletes this node's earlier files for good, in the site's account:");
+      Console.print("    " + result.prune());
+    }
   }
 }
