@@ -10,6 +10,7 @@ import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.software.RunningBuilds;
 import io.countersign.admin.internal.survey.RingFacts;
+import io.countersign.admin.internal.survey.SeenTokens;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.StatusView;
@@ -92,6 +93,7 @@ public record RingStatus(
         reports.signs().orElse(Signs.NONE).deviceTokens(),
         UnfinishedChange.addTo(Assessment.of(facts), folder, session.api())
             .with(LocalFindings.of(folder, session.ring()))
+            .with(new SeenTokens(folder).findings(facts))
             .with(MixedFormats.find(session.ring(), session.api())));
   }
 
