@@ -5,9 +5,12 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.LiveRing;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.survey.SeenTokens;
 import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.client.internal.Ticker;
+import io.countersign.coordinator.internal.assessment.Cures;
+import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ProcessLock;
@@ -16,16 +19,20 @@ import io.countersign.protocol.engine.internal.token.TokenException;
 import io.countersign.protocol.engine.internal.token.TokenProblem;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -68,6 +75,8 @@ public final class StandbyWatch {
   private String keptProblem = "";
   private String tokenProblem = "";
   private Deadline tokenCheck;
+  private Optional<Deadline> compared = Optional.empty();
+  private final Set<String> warned = new TreeSet<>();
 
   /**
    * @param downtime how long the device must be down without a break
@@ -151,6 +160,44 @@ public final class StandbyWatch {
     }
   }
 
+  /**
+   * Says once which protections a takeover would lose, or that it cannot succeed. It looks again
+   * now and then, since the ring may get them later.
+   */
+  private void warnOfLosses(LiveRing live, String device) throws InterruptedException {
+    if (!compared.map(Deadline::hasPassed).orElse(true)) {
+      return;
+    }
+    List<String> warnings = new ArrayList<>();
+    if (restore.token().isEmpty() && !new SeenTokens(folder).with(live.deviceTokens()).isEmpty()) {
+      warnings.add(
+          "WARNING: this ring uses tokens, but a takeover would write the secrets of %s as plain files: start this command again with --token URI --token-pin-file PINFILE"
+              .formatted(device));
+    }
+    if (RenewingBackups.of(live.ring(), device).isPresent()) {
+      warnings.add(
+          "WARNING: a takeover does not resume the renewal of the backup of %s: give this machine access to the store now, and run '%s' here afterwards"
+              .formatted(
+                  device,
+                  Cures.at(
+                          live.ring(),
+                          device,
+                          Step.run("backup", "seal", "--follow", "--via", "COMMAND"))
+                      .line()));
+    }
+    Ring.KeySet admin = live.ring().swa();
+    if (admin.record().devices().stream()
+            .filter(one -> !one.name().equals(device) && !live.ring().revokes(one.name()))
+            .count()
+        < admin.record().threshold()) {
+      warnings.add(
+          "WARNING: without %s, too few devices are left to sign the record of a takeover: add one with 'countersign device add', or use a cold standby"
+              .formatted(device));
+    }
+    warnings.stream().filter(warned::add).forEach(restore.listener()::progress);
+    compared = Optional.of(ticker.after(TOKEN_CHECK));
+  }
+
   /** Checks the standby's token now and then, so that a loss is known before a takeover. */
   private void checkToken(String device) throws IOException {
     if (restore.token().isPresent() && tokenCheck.hasPassed()) {
@@ -190,6 +237,7 @@ public final class StandbyWatch {
       String unreachable = "";
       try {
         live.fetch();
+        warnOfLosses(live, first.party());
         down =
             live.status().devices().stream()
                 .anyMatch(one -> one.name().equals(first.party()) && one.state().equals("down"));

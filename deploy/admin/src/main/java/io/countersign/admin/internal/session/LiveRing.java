@@ -2,7 +2,9 @@ package io.countersign.admin.internal.session;
 
 import io.countersign.coordinator.StatusView;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.node.DeviceToken;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 
 /** The questions that a long-running command asks the ring again and again. */
@@ -11,6 +13,8 @@ public interface LiveRing extends AutoCloseable {
   Ring ring();
 
   StatusView status() throws InterruptedException;
+
+  List<DeviceToken> deviceTokens() throws InterruptedException;
 
   /** Returns the state of each coordinator. */
   Map<String, String> coordinators() throws InterruptedException;
@@ -40,6 +44,11 @@ public interface LiveRing extends AutoCloseable {
       @Override
       public Map<String, String> coordinators() throws InterruptedException {
         return session.api().coordinators();
+      }
+
+      @Override
+      public List<DeviceToken> deviceTokens() throws InterruptedException {
+        return session.api().signs().deviceTokens();
       }
 
       @Override

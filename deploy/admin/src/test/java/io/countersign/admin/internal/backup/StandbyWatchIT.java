@@ -14,6 +14,7 @@ import io.countersign.protocol.engine.internal.token.TokenException;
 import io.countersign.protocol.engine.internal.token.TokenProblem;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.internal.node.DeviceToken;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -151,6 +152,19 @@ class StandbyWatchIT {
 
     assertThat(taken).containsExactly(new Taken(370, 0, true));
     assertThat(confirmed).contains(240L).doesNotContain(300L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 1, 1", "10, 700, 1", "50, 20, 0"})
+  void itWarnsOnceThatItLacksTheRingsToken(int tokenAt, int seconds, int warnings) {
+    DeviceToken reported = new DeviceToken(DEVICE, DeviceToken.WORKS, "HSM", "key");
+    if (tokenAt == 0) {
+      live.tokens.add(reported);
+    } else {
+      ticker.in(tokenAt, () -> live.tokens.add(reported));
+    }
+    watchFor(seconds);
+    assertThat(lines).filteredOn(line -> line.contains("--token URI")).hasSize(warnings);
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord.PartyEntry;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.DeviceToken;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -22,6 +23,8 @@ import java.util.stream.Collectors;
 
 /** A coordinator's answers. Every node and approver is up, unless it has another state. */
 public final class FakeRing implements LiveRing {
+  public final List<DeviceToken> tokens = new ArrayList<>();
+
   public final Map<String, String> states = new HashMap<>();
 
   /** The HTTP status of every answer, or 0 for none. */
@@ -129,6 +132,12 @@ public final class FakeRing implements LiveRing {
         .collect(
             Collectors.toMap(
                 name -> name, name -> states.containsKey(name) ? "does not answer" : "serves"));
+  }
+
+  @Override
+  public List<DeviceToken> deviceTokens() {
+    requireAnswer();
+    return tokens;
   }
 
   @Override
