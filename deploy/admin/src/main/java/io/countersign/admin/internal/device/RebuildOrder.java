@@ -178,6 +178,7 @@ public final class RebuildOrder {
         warnings.addAll(replaceSite(ring, order, old.get(), site));
       }
       others.forEach(node -> warnings.addAll(giveKeys(ring, order.change(), node)));
+      OrderCheck.run(updater, order);
     }
     return updater.apply(
         current -> order.change(),

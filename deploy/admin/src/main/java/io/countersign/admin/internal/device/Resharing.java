@@ -109,6 +109,7 @@ final class Resharing {
       throws IOException, InterruptedException {
     List<String> names = keys.stream().map(Ring.KeySet::name).toList();
     warnings.addAll(order.swapSites(leaving.stream().findFirst()));
+    OrderCheck.run(updater, order);
     if (joining.stream().noneMatch(remote::has)) {
       updater.summarizeBy(LocalOrderSummary::folded);
     }

@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * Applies {@code --token} for the commands that create signing devices or approvers' nodes. It sets
  * up the PKCS#11 token before a node generates its secrets, so that none is ever written
- * unencrypted. Without a chosen token, all methods do nothing.
+ * unencrypted. Without a chosen token, it only warns.
  */
 public record FirstToken(Optional<TokenChoice> choice, Listener listener) {
   public static final FirstToken NONE = new FirstToken(Optional.empty(), Listener.SILENT);
@@ -41,6 +41,17 @@ public record FirstToken(Optional<TokenChoice> choice, Listener listener) {
     if (choice.isPresent() && protects(role)) {
       Protection.enrol(PrivateFiles.folder(folder), choice.get(), node);
       requireProtected(folder, node, role);
+    }
+  }
+
+  /**
+   * Warns that a later node is about to get plain keys. Its host cannot tell what its peers use.
+   */
+  void warnIfPlain(Path folder, String node, Role role) {
+    if (choice.isEmpty() && protects(role)) {
+      listener.progress(
+          "%s gets no token, so its secrets will be plain files. If the ring uses tokens, do not send the request: delete it and %s, and repeat this command with --token URI --token-pin-file PINFILE"
+              .formatted(node, folder));
     }
   }
 

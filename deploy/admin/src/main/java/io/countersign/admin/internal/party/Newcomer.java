@@ -82,6 +82,7 @@ public record Newcomer(Path path) {
       token.requireProtected(path, name, role);
     } else {
       Destruction.ofTree(path);
+      token.warnIfPlain(path, name, role);
       token.enrol(path, name, role);
       PartyFiles.createKeys(
           name,

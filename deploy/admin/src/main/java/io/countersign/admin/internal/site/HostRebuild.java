@@ -98,6 +98,8 @@ public final class HostRebuild {
     LostNodes lost = LostNodes.around(name, ring, folder, acting.keySet());
     List<Plan.Seat> seats = lost.seats(welcome.withGuards(installation.settings().targets()));
     token.requireUse(seats.stream().map(Plan.Seat::kind).toList());
+    new RebuildCheck(ring, folder, RebuildCheck::accepts, listener)
+        .run(lost.nodes(), token.choice().isPresent());
     HostCheck.requireJava();
     ProbePorts.bind(
             seats.stream()
