@@ -19,8 +19,8 @@ import java.util.Optional;
  * @param signer the copy's party, or a requester that may propose records
  * @param record the number of the signer's last record
  * @param time epoch seconds
- * @param file the file's fingerprint, for a renewing backup with its {@link
- *     CopyEntries#contentTag}; empty to withdraw the earlier receipts of the copy
+ * @param file the file's fingerprint, or for a renewing backup a {@link RenewalReport}; empty to
+ *     withdraw the earlier receipts of the copy
  */
 public record CopyReceipt(
     int v, String ring, String copy, String signer, long record, long time, String file) {
@@ -82,6 +82,10 @@ public record CopyReceipt(
       throw new EvidenceException(CHECK, "the receipt is of another ring, or of a later record");
     }
     return receipt;
+  }
+
+  boolean namesFile() {
+    return !RenewalReport.parse(file).stored().isEmpty();
   }
 
   private Optional<Ring.Party> withdrawer(Ring now, String serial) {

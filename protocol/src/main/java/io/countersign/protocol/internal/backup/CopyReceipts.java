@@ -80,7 +80,7 @@ public final class CopyReceipts {
         && all.stream()
             .filter(one -> one.says.copy().equals(copy.id()))
             .max(AGE)
-            .filter(one -> !one.says.file().isEmpty())
+            .filter(one -> one.says.namesFile())
             .isEmpty();
   }
 
@@ -97,12 +97,34 @@ public final class CopyReceipts {
     return latest(copy, CopyEntries.contentTag(ring, copy));
   }
 
+  /** Returns the last receipt that a copy's own party signed. */
+  public Optional<CopyReceipt> own(Custody.Copy copy) {
+    return all.stream()
+        .map(Signed::says)
+        .filter(one -> one.copy().equals(copy.id()) && one.signer().equals(copy.party()))
+        .findFirst();
+  }
+
+  /** Returns the last report of the host that renews a node's backup. */
+  public RenewalReport report(Ring ring, String node) {
+    return RenewingBackups.of(ring, node)
+        .flatMap(this::own)
+        .map(one -> RenewalReport.parse(one.file()))
+        .orElse(RenewalReport.NONE);
+  }
+
+  /** Returns true if a node's host has reported a file of its own that would restore the node. */
+  public boolean isOnHost(Ring ring, String node) {
+    return RenewingBackups.of(ring, node)
+        .filter(copy -> CopyState.of(ring, copy).restorable())
+        .filter(copy -> report(ring, node).onHost().equals(CopyEntries.contentTag(ring, copy)))
+        .isPresent();
+  }
+
   private Optional<Instant> latest(Custody.Copy copy, String tag) {
     return all.stream()
         .map(Signed::says)
-        .filter(
-            one ->
-                one.copy().equals(copy.id()) && !one.file().isEmpty() && one.file().endsWith(tag))
+        .filter(one -> one.copy().equals(copy.id()) && one.namesFile() && one.file().endsWith(tag))
         .filter(one -> one.time() >= 0 && one.time() <= Instant.MAX.getEpochSecond())
         .map(one -> Instant.ofEpochSecond(one.time()))
         .max(Comparator.naturalOrder());

@@ -1,0 +1,65 @@
+package io.countersign.protocol.internal.backup;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The {@code file} of a renewing backup's receipt, as {@code ON_HOST,CONDITION,...;STORED}. Release
+ * 0.6.0 writes only the last part and compares only the end, so it passes the rest on unread.
+ *
+ * @param onHost the {@link CopyEntries#contentTag} of the newest file on the node's host, or empty
+ * @param stored the fingerprint and tag of the last file that reached the store, or empty
+ */
+public record RenewalReport(String onHost, Set<Condition> conditions, String stored) {
+  public static final RenewalReport NONE = new RenewalReport("", Set.of(), "");
+
+  /** The host's observations. Their names are part of the format; unknown ones are skipped. */
+  public enum Condition {
+    STORE_FULL,
+    STORE_UNREACHABLE,
+    STORE_FAULTY,
+    /** A share, a lock or the log on the node's disk is damaged, so no new file is written. */
+    DAMAGED,
+    /** The site can delete its files in the store. */
+    PLAIN_STORE,
+    /** An append-only store has files with shares of an earlier epoch, or of a deleted key. */
+    OLD_SHARES,
+    STORE_NEARLY_FULL
+  }
+
+  public RenewalReport {
+    conditions = Set.copyOf(conditions);
+  }
+
+  public static RenewalReport parse(String file) {
+    int end = file.indexOf(';');
+    if (end < 0) {
+      return new RenewalReport(file.substring(Math.max(0, file.indexOf('/'))), Set.of(), file);
+    }
+    List<String> words = List.of(file.substring(0, end).split(",", -1));
+    return new RenewalReport(
+        words.get(0),
+        Arrays.stream(Condition.values())
+            .filter(one -> words.contains(one.name()))
+            .collect(Collectors.toSet()),
+        file.substring(end + 1));
+  }
+
+  public String text() {
+    return Stream.concat(Stream.of(onHost), conditions.stream().sorted().map(Condition::name))
+        .collect(Collectors.joining(",", "", ";" + stored));
+  }
+
+  public boolean has(Condition condition) {
+    return conditions.contains(condition);
+  }
+
+  public boolean storeFails() {
+    return has(Condition.STORE_FULL)
+        || has(Condition.STORE_UNREACHABLE)
+        || has(Condition.STORE_FAULTY);
+  }
+}
