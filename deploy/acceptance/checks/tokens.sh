@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Moves one device through three tokens and back: SoftHSM 2, tpm2-pkcs11 on swtpm through power cuts, and SoftHSM behind 'p11-kit server'
 # as a network token that is withdrawn. Each failure must be named, change no secret file, and end without a restart.
-# The device runs alone until the end, when its ring, which needs its shares, signs.
+# The device runs alone until the end, when its ring, which needs its shares, signs. A hot standby then takes over under a token of its own.
 # shellcheck source=../lib.sh
 . "$(dirname "$0")/../lib.sh"
 # shellcheck source=../library/jit.sh
@@ -137,11 +137,56 @@ in_the_ring() {
   signs noticed
   serve_token
   until_true 120 rehearses
-  must "$countersign" down
   say "the ring signs while the token is withdrawn, which a rehearsal and status report"
 }
 
+watch_says() { (until_true 120 grep -qE "$1" watch.log) || fail "$(cat watch.log)"; }
+with_hot_standby() {
+  local -x SOFTHSM2_CONF=$work/spare.conf
+  local card=(--card spare.card --pin-file pin) watch watcher
+  local token=(--token "pkcs11:token=spare?module-path=$softhsm" --token-pin-file pin)
+  mkdir spare
+  echo "directories.tokendir = $work/spare" >spare.conf
+  must "$countersign" card new spare "${card[@]}" --output spare.enrol
+  must "$countersign" backup amber --standby spare.enrol --hot --accept-enrolments -o hot --yes --wait 2m
+  watch=("$countersign" backup restore hot/amber.hot-standby "${card[@]}" --when-down 3 --no-refresh --yes --wait 2m)
+  "${watch[@]}" >watch.log 2>&1 &
+  watcher=$!
+  watch_says 'WARNING: .* plain files'
+  watch_says 'WARNING: .* too few devices'
+  { kill "$watcher" && wait "$watcher"; } || true
+  must "$countersign" device add cobalt --yes --wait 5m
+  grep -q 'WARNING: .* node protect cobalt' out || fail "a device is added without a word on tokens: $(cat out)"
+  must "$countersign" backup amber --standby spare.enrol --hot --accept-enrolments -o hot --yes --wait 2m
+  withdraw_token
+  ! rehearses >out 2>&1 || fail "$(cat out)"
+  until_true 90 finds status token-absent
+  expect 5 "$countersign" device remove basalt --yes --wait 0 2>out
+  grep -q 'outlast a restart' out || fail "$(cat out)"
+  ! timeout 60 "${watch[@]}" "${token[@]}" >watch.log 2>&1 || fail "$(cat watch.log)"
+  watch_says 'no token'
+  must softhsm2-util --init-token --free --label spare --pin "$pin" --so-pin "$pin"
+  "${watch[@]}" "${token[@]}" >watch.log 2>&1 &
+  watcher=$!
+  watch_says 'is current'
+  mv spare spare.away && mkdir spare
+  must "$countersign" node kill amber
+  rm -r "$nodes/amber"
+  watch_says 'cannot take over without its token'
+  [ ! -e "$nodes/amber" ] || fail "the standby took over without its token"
+  mv -T spare.away spare
+  watch_says 'restored amber'
+  wait "$watcher" || fail "$(cat watch.log)"
+  ! grep -rl 'PRIVATE KEY' "$nodes/amber" || fail "the standby wrote plain keys"
+  must "$countersign" node kill cobalt
+  signs taken-over
+  "$countersign" status --format json >status.json || true
+  must jq -e '.deviceTokens[] | .device == "amber" and .state == "works" and (.description | test("spare"))' status.json
+  say "a hot standby tries its token at the start, waits for it, and takes over under it"
+}
+
 without_token() {
+  must "$countersign" down
   must "$countersign" node protect amber --off
   withdraw_token
   start
@@ -156,4 +201,5 @@ with_softhsm
 with_tpm
 with_network_token
 in_the_ring
+with_hot_standby
 without_token
