@@ -5,7 +5,8 @@ listed() { sed -n "s/^$1 //p" "$root/deploy/acceptance/device-boundary.txt"; }
 # The JVM names all its classes, also those from the class data archive, for which it opens no jar.
 must jcmd "$(pid_of amber)" VM.class_hierarchy
 sed -n 's/^[| -]*\([a-z][^/ ]*\)\/.*/\1/p' said | sort -u >classes
-has classes '\.PartialSigner$' '\.SubShares$' '\.UnlockGroup$' '^akka\.actor\.ActorCell$'
+has classes '\.PartialSigner$' '\.SubShares$' '\.UnlockGroup$' '^akka\.actor\.ActorCell$' '\.DeviceMain$'
+none "a device has loaded the start-up of other roles" grep -E '^io\.countersign\..*\.(Main|NodeMain|NodeConfig)$' classes
 
 tr '\0' '\n' <"/proc/$(pid_of amber)/cmdline" | sed -n '/^-cp$/{n;p}' | tr : '\n' >class-path
 has class-path unboundid-ldapsdk

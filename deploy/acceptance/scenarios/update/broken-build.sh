@@ -2,7 +2,7 @@
 # A tarball that the record does not name is refused. A build that cannot start is rolled back at the first device.
 mkdir -p broken extra/io/countersign/deploy/{node,training}
 tar -xzf "$(tarball)" -C broken --wildcards '*/bin' '*/lib'
-for class in node/NodeMain training/Training; do echo broken >extra/io/countersign/deploy/$class.class; done
+for class in node/DeviceMain node/NodeMain training/Training; do echo broken >extra/io/countersign/deploy/$class.class; done
 jar -J-XX:TieredStopAtLevel=1 --create --file "$(echo broken/*/lib)/0-first.jar" -C extra .
 tar -C broken -c "$(ls broken)" | gzip -1 >"$work/broken.tar.gz"
 

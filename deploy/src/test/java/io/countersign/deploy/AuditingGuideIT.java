@@ -68,7 +68,7 @@ class AuditingGuideIT {
           "ShareSteps",
           "ThrowAwayRing");
 
-  private static final DeviceCode DEVICE = DeviceCode.asListed();
+  private static final DeviceCode DEVICE = new DeviceCode();
   private static final Map<String, List<Source>> BY_NAME =
       SOURCES.values().stream()
           .filter(source -> !source.module().equals("deploy/lab"))

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /** Holds the code that a device refers to within {@value DeviceCode#LIST}. */
 class DeviceBoundaryIT {
-  private static final DeviceCode DEVICE = DeviceCode.asListed();
+  private static final DeviceCode DEVICE = new DeviceCode();
 
   @Test
   void aDeviceRefersToExactlyTheListedPackages() {
@@ -52,16 +52,16 @@ class DeviceBoundaryIT {
   }
 
   @Test
-  void eachSwitchHidesAClassThatNothingElseInADeviceRefersTo() {
-    List<String> hidden = new ArrayList<>();
-    for (Source from : DEVICE.sources()) {
-      from.refers().stream()
-          .map(SourceGraph.SOURCES::get)
-          .filter(to -> to != null && !DEVICE.contains(to))
-          .forEach(to -> hidden.add(from.simpleName() + " " + to.simpleName()));
-    }
+  void aDeviceRefersToNoOtherRoleAndNoCommand() {
+    List<String> modules = List.of("protocol", "signing-device", "deploy/client", "deploy/node");
+    List<String> ofAllRoles = List.of("NodeMain", "NodeConfig", "ClientConfig");
 
-    assertThat(listed("switch")).containsExactlyInAnyOrderElementsOf(hidden);
+    assertThat(
+            DEVICE.sources().stream()
+                .filter(
+                    one -> !modules.contains(one.module()) || ofAllRoles.contains(one.simpleName()))
+                .map(DEVICE::chainTo))
+        .isEmpty();
   }
 
   @Test

@@ -23,27 +23,18 @@ final class DeviceCode {
 
   private final Map<String, String> reachedFrom = new HashMap<>();
 
-  /**
-   * @param switches the references not to follow, each as two simple class names
-   */
-  DeviceCode(List<String> switches) {
+  DeviceCode() {
     Deque<String> open = new ArrayDeque<>(roots());
     open.forEach(root -> reachedFrom.put(root, ""));
     while (!open.isEmpty()) {
       Source from = SOURCES.get(open.remove());
       for (String name : from.refers()) {
         Source to = SOURCES.get(name);
-        if (to != null
-            && !switches.contains(from.simpleName() + " " + to.simpleName())
-            && reachedFrom.putIfAbsent(name, from.name()) == null) {
+        if (to != null && reachedFrom.putIfAbsent(name, from.name()) == null) {
           open.add(name);
         }
       }
     }
-  }
-
-  static DeviceCode asListed() {
-    return new DeviceCode(listed("switch"));
   }
 
   /** Returns the rest of each line of the list that starts with the word. */
@@ -71,7 +62,7 @@ final class DeviceCode {
 
   /** Returns the main class, and the classes that libraries load by name. */
   private static List<String> roots() {
-    List<String> roots = new ArrayList<>(List.of(Main.class.getName()));
+    List<String> roots = new ArrayList<>(List.of(OURS + "deploy.node.DeviceMain"));
     for (String module : ArchitectureIT.MODULES) {
       Path resources = ROOT.resolve(module + "/src/main/resources");
       Path defaults = resources.resolve("reference.conf");

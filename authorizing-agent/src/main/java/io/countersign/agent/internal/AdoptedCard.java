@@ -1,6 +1,7 @@
 package io.countersign.agent.internal;
 
 import io.countersign.agent.CardException;
+import io.countersign.protocol.engine.internal.token.TokenUri;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;

@@ -2,6 +2,7 @@ package io.countersign.agent.internal;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.CardException;
+import io.countersign.protocol.engine.internal.token.TokenUri;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -18,7 +19,7 @@ public interface CardLocation {
   static CardLocation parse(String text) {
     String module = System.getenv().getOrDefault(TokenUri.MODULE_VARIABLE, "");
     return TokenUri.isOne(text)
-        ? new TokenLocation(TokenUri.parse(text, module))
+        ? new TokenLocation(TokenUri.parse(text, module, CardException::new))
         : of(Path.of(text));
   }
 

@@ -3,6 +3,8 @@ package io.countersign.agent.internal;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.CardException;
 import io.countersign.protocol.engine.internal.Cryptoki;
+import io.countersign.protocol.engine.internal.token.TokenFailure;
+import io.countersign.protocol.engine.internal.token.TokenUri;
 import io.countersign.protocol.evidence.Name;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
@@ -126,13 +128,14 @@ record TokenLocation(TokenUri uri) implements CardLocation {
     try {
       for (Cryptoki.Token now : module().tokens()) {
         if (now.slot() == token.slot() && now.serial().equals(token.serial())) {
-          return TokenFailure.of(now, cause);
+          return TokenFailure.of(now, cause, CardException::new);
         }
       }
     } catch (ProviderException gone) {
       // Reported below.
     }
-    return TokenFailure.of(token, new ProviderException("CKR_TOKEN_NOT_PRESENT"));
+    return TokenFailure.of(
+        token, new ProviderException("CKR_TOKEN_NOT_PRESENT"), CardException::new);
   }
 
   private PublicCard card(Cryptoki.Token token, String name) {

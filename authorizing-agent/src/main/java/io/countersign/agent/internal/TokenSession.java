@@ -1,6 +1,7 @@
 package io.countersign.agent.internal;
 
 import io.countersign.agent.CardException;
+import io.countersign.protocol.engine.internal.token.TokenUri;
 import java.io.IOException;
 import java.security.AuthProvider;
 import java.security.GeneralSecurityException;

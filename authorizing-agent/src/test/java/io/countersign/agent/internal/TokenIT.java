@@ -8,6 +8,9 @@ import io.countersign.agent.ApproverCard;
 import io.countersign.agent.CardException;
 import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.internal.Cryptoki;
+import io.countersign.protocol.engine.internal.token.TokenFailure;
+import io.countersign.protocol.engine.internal.token.TokenUri;
+import io.countersign.protocol.internal.node.TokenSecret;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +38,7 @@ class TokenIT {
     "pkcs11:token=a, COUNTERSIGN_PKCS11_MODULE"
   })
   void refusesABadUri(String uri, String reason) {
-    assertThatThrownBy(() -> TokenUri.parse(uri, ""))
+    assertThatThrownBy(() -> TokenUri.parse(uri, "", CardException::new))
         .hasMessageContaining(reason)
         .hasMessageNotContaining("7391");
   }
@@ -43,19 +46,24 @@ class TokenIT {
   @Test
   void selectsExactlyOneToken() {
     List<Cryptoki.Token> present = List.of(token("1", 0), token("2", 0));
-    assertThat(TokenUri.parse("pkcs11:token=a+b%20c;serial=2", "/m").select(present))
+    assertThat(
+            TokenUri.parse("pkcs11:token=a+b%20c;serial=2", "/m", CardException::new)
+                .select(present))
         .isEqualTo(present.get(1));
-    assertThatThrownBy(() -> TokenUri.parse("pkcs11:", "/m").select(present))
+    assertThatThrownBy(() -> TokenUri.parse("pkcs11:", "/m", CardException::new).select(present))
         .hasMessageContaining("several tokens");
-    assertThatThrownBy(() -> TokenUri.parse("pkcs11:serial=3", "/m").select(present))
+    assertThatThrownBy(
+            () -> TokenUri.parse("pkcs11:serial=3", "/m", CardException::new).select(present))
         .hasMessageContaining("no token matches");
   }
 
   @Test
   void reportsTheLockOut() {
     Exception wrong = new IOException(new ProviderException("CKR_PIN_INCORRECT"));
-    assertThat(TokenFailure.of(token("1", 0x20000), wrong)).hasMessageContaining("One more locks");
-    assertThat(TokenFailure.of(token("1", 0x40000), wrong)).hasMessageContaining("is locked");
+    assertThat(TokenFailure.<CardException>of(token("1", 0x20000), wrong, CardException::new))
+        .hasMessageContaining("One more locks");
+    assertThat(TokenFailure.<CardException>of(token("1", 0x40000), wrong, CardException::new))
+        .hasMessageContaining("is locked");
   }
 
   @Test
@@ -65,9 +73,11 @@ class TokenIT {
         List.of(
             new IOException(new LoginException().initCause(bad)),
             new ProviderException("CKR_PIN_LEN_RANGE"))) {
-      assertThat(TokenFailure.of(token("1", 0), failure)).hasMessageContaining("wrong length");
+      assertThat(TokenFailure.<CardException>of(token("1", 0), failure, CardException::new))
+          .hasMessageContaining("wrong length");
     }
-    assertThat(TokenFailure.of(token("1", 0), bad)).hasMessageNotContaining("PIN");
+    assertThat(TokenFailure.<CardException>of(token("1", 0), bad, CardException::new))
+        .hasMessageNotContaining("PIN");
   }
 
   /** Runs in a child process, because SoftHSM2 is configured by an environment variable. */
@@ -91,7 +101,9 @@ class TokenIT {
     private OnToken() {}
 
     private static void keepsAPassphrase() {
-      TokenSecret secret = new TokenSecret("pkcs11:token=t;object=shares?module-path=" + SOFTHSM);
+      TokenSecret secret =
+          new TokenSecret(
+              "pkcs11:token=t;object=shares?module-path=" + SOFTHSM, CardException::new);
       byte[] pin = {'1', '2', '3', '4'};
       secret.create(pin, new byte[] {7, 8, 9});
       secret.create(pin, new byte[] {1});

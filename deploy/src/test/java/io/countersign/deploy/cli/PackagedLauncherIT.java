@@ -103,6 +103,41 @@ class PackagedLauncherIT {
   }
 
   @Test
+  void aDeviceStartsInItsOwnMainClassUnderTheUsualWords() throws Exception {
+    Path conf = home.resolve("node.conf");
+    for (String text :
+        List.of(
+            "role = device\n",
+            "\ufeffrole=device\r\n",
+            "# role = agents\n\trole : \"device\" # role = agents",
+            "{\"version\": 1, \"role\": \"device\"}")) {
+      Files.writeString(conf, text);
+      for (String options :
+          List.of(
+              "--conf " + conf, "--parent 7 --conf=" + conf, "--conf " + conf + " --parent=7")) {
+        assertThat(run("C", "node run " + options))
+            .as(text)
+            .endsWith(".DeviceMain io.countersign.deploy.Main node run " + options + "\n");
+      }
+    }
+    for (String other : List.of(" --help", " --parent x", " --conf " + conf)) {
+      assertThat(run("C", "node run --conf " + conf + other)).doesNotContain("DeviceMain");
+    }
+  }
+
+  @Test
+  void otherRolesStartInTheUsualMainClass() throws Exception {
+    for (String text :
+        List.of("role = agents", "// role = device", "role = device\nrole = agents", "")) {
+      Path conf = Files.writeString(home.resolve("node.conf"), text);
+      assertThat(run("C", "node run --conf " + conf))
+          .as(text)
+          .contains("deploy.Main")
+          .doesNotContain("DeviceMain");
+    }
+  }
+
+  @Test
   void prepareDoesNothingElse() throws Exception {
     assertThat(run("C", "--prepare")).contains("preparing class data").doesNotContain("Main");
     assertThat(home.resolve("countersign.jsa")).exists();

@@ -4,6 +4,8 @@ import io.countersign.coordinator.journal.JournalStore;
 import io.countersign.deploy.byzantine.LyingDevice;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.DeviceConfig;
+import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.device.ShareVault;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.log.LogStore;
@@ -87,7 +89,7 @@ public final class TestBuild {
 
     @Override
     NodePart open(NodeConfig config, NodeKeys keys, Clock clock) {
-      NodeConfig.DevicePart device = (NodeConfig.DevicePart) config.part();
+      DeviceConfig device = NodeConfigs.device(config);
       ShareVault vault =
           new DeviceShares(device, keys.ring(), config.node(), Engines.best(), Optional.empty())
               .open();

@@ -1,6 +1,7 @@
 package io.countersign.deploy.config;
 
 import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.internal.PlanAccess;

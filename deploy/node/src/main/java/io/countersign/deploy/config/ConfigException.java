@@ -1,5 +1,6 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.ProblemList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +29,7 @@ public final class ConfigException extends RuntimeException {
       boolean permissionsOnly,
       boolean timeOnly,
       @Nullable NodeConfig erased) {
-    super(what + ":\n  - " + String.join("\n  - ", problems));
+    super(ProblemList.message(what, problems));
     this.erased = erased;
     this.problems = List.copyOf(problems);
     this.permissionsOnly = permissionsOnly;

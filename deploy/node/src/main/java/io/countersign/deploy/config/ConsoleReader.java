@@ -1,5 +1,7 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.BindReader;
+import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.deploy.config.internal.Origin;
 import java.net.URI;
 import java.util.List;

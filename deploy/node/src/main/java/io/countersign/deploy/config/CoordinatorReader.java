@@ -3,6 +3,7 @@ package io.countersign.deploy.config;
 import io.countersign.coordinator.Scheduling;
 import io.countersign.coordinator.shared.Database;
 import io.countersign.deploy.config.NodeConfig.CoordinatorPart;
+import io.countersign.deploy.config.internal.HoconFields;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.protocol.evidence.MachineRule;
 import java.util.ArrayList;
 import java.util.List;

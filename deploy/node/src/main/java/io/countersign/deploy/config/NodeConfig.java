@@ -4,6 +4,8 @@ import io.countersign.agent.Card;
 import io.countersign.agent.PinFile;
 import io.countersign.coordinator.Scheduling;
 import io.countersign.coordinator.shared.Database;
+import io.countersign.deploy.config.internal.CommonConfig;
+import io.countersign.deploy.config.internal.DeviceConfig;
 import io.countersign.deploy.config.internal.Section;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.device.LockOutPolicy;
@@ -53,8 +55,6 @@ public record NodeConfig(
     Part part,
     Bind bind,
     Duration retention) {
-  static final Duration RETENTION = Duration.ofDays(30);
-
   /** A node with the default retention. */
   public NodeConfig(
       String ring,
@@ -80,7 +80,7 @@ public record NodeConfig(
         log,
         part,
         bind,
-        RETENTION);
+        CommonConfig.RETENTION);
   }
 
   /** A node that binds the addresses at which it is reached. */
@@ -252,7 +252,7 @@ public record NodeConfig(
     }
 
     /** Name of the file in the guard's directory that marks the device as erased. */
-    public static final String ERASED = "ERASED";
+    public static final String ERASED = DeviceConfig.Guard.ERASED;
   }
 
   /**

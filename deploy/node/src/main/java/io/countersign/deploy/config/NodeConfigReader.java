@@ -1,30 +1,32 @@
 package io.countersign.deploy.config;
 
-import com.typesafe.config.Config;
 import io.countersign.coordinator.journal.FileJournalStore;
 import io.countersign.deploy.config.NodeConfig.AgentsPart;
 import io.countersign.deploy.config.NodeConfig.CardFiles;
 import io.countersign.deploy.config.NodeConfig.CoordinatorPart;
 import io.countersign.deploy.config.NodeConfig.DevicePart;
-import io.countersign.deploy.config.NodeConfig.GuardPart;
 import io.countersign.deploy.config.NodeConfig.HeartbeatPart;
 import io.countersign.deploy.config.NodeConfig.MessageServerPart;
 import io.countersign.deploy.config.NodeConfig.Part;
 import io.countersign.deploy.config.NodeConfig.TlsFiles;
-import io.countersign.deploy.config.internal.Hocon;
+import io.countersign.deploy.config.internal.BindReader;
+import io.countersign.deploy.config.internal.CommonConfig;
+import io.countersign.deploy.config.internal.CommonReader;
+import io.countersign.deploy.config.internal.DeviceReader;
+import io.countersign.deploy.config.internal.GuardReader;
+import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.config.internal.StateFile;
-import io.countersign.device.LockOutPolicy;
-import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.guard.Beat;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.AgentProtocol.AgentState;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Reads and validates a {@code node.conf} or {@code client.conf}. The format is HOCON without
@@ -34,7 +36,6 @@ public final class NodeConfigReader {
 
   static final Duration LEAST_DEADLINE = Duration.ofMillis(100);
   static final Duration MOST_DEADLINE = Duration.ofMinutes(1);
-  private static final int VERSION = 1;
 
   private NodeConfigReader() {}
 
@@ -45,22 +46,17 @@ public final class NodeConfigReader {
    */
   public static NodeConfig read(Path file) {
     Problems problems = new Problems();
-    if (problems.trusted("configuration", file)) {
-      Config config = Hocon.parse(file, problems::add);
-      refuseLaterVersion(config, problems);
-      if (problems.isEmpty()) {
-        Path base = file.toAbsolutePath().normalize().resolveSibling("");
-        NodeConfig read = read(new HoconFields(config, "", base, problems), problems);
-        if (problems.isEmpty()) {
-          refuseErased(read, file);
-          checkFiles(read, problems);
-          problems.throwIfAny(heading(file));
-          return read;
-        }
-      }
+    String heading = CommonReader.heading(file);
+    NodeConfig config =
+        CommonReader.parse(file, problems, fields -> read(fields, problems))
+            .orElseThrow(() -> problems.failure(heading));
+    if (config.role() == Role.DEVICE && NodeConfigs.device(config).isErased()) {
+      throw new ConfigException(
+          heading, List.of(DeviceReader.erased(config.node())), false, false, config);
     }
-    problems.throwIfAny(heading(file));
-    throw new IllegalStateException("validation failed without reporting a problem");
+    checkFiles(config, problems);
+    problems.throwIfAny(heading);
+    return config;
   }
 
   /**
@@ -78,34 +74,25 @@ public final class NodeConfigReader {
   static Requester readRequester(Path file) {
     Problems problems = new Problems();
     String heading = "Requests cannot be made with " + file;
-    if (problems.trusted("configuration", file)) {
-      Config config = Hocon.parse(file, problems::add);
-      refuseLaterVersion(config, problems);
-      if (problems.isEmpty()) {
-        Path base = file.toAbsolutePath().normalize().resolveSibling("");
-        Requester requester = client(new HoconFields(config, "", base, problems), base, problems);
-        ClientConfig read = requester.config();
-        if (problems.isEmpty()) {
-          problems.trusted("ring record", read.recordFile());
-          problems.secret("identity key", read.identity());
-          problems.secret("TLS key", read.tls().keystore());
-          problems.secret("passphrase of the TLS key", read.tls().passphraseFile());
-          problems.throwIfAny(heading);
-          return requester;
-        }
-      }
-    }
+    Requester requester =
+        CommonReader.parse(file, problems, fields -> client(fields, problems))
+            .orElseThrow(() -> problems.failure(heading));
+    ClientConfig read = requester.config();
+    problems.trusted("ring record", read.recordFile());
+    problems.secret("identity key", read.identity());
+    problems.secret("TLS key", read.tls().keystore());
+    problems.secret("passphrase of the TLS key", read.tls().passphraseFile());
     problems.throwIfAny(heading);
-    throw new IllegalStateException("validation failed without reporting a problem");
+    return requester;
   }
 
-  private static Requester client(HoconFields fields, Path base, Problems problems) {
-    version(fields, problems);
-    String ring = name(fields, "ring", problems);
-    String requester = name(fields, "requester", problems);
+  private static Requester client(HoconFields fields, Problems problems) {
+    CommonReader.version(fields, problems);
+    String ring = CommonReader.name(fields, "ring", problems);
+    String requester = CommonReader.name(fields, "requester", problems);
     HoconFields record = fields.object("record");
     Path recordFile = record.path("file");
-    Octets pin = pin(record.text("sha256"), problems);
+    Octets pin = CommonReader.pin(record.text("sha256"), problems);
     Optional<StateFile> state =
         record.has("state")
             ? Optional.of(state(record.object("state"), problems))
@@ -114,114 +101,55 @@ public final class NodeConfigReader {
     List<ClientConfig.Coordinator> coordinators =
         fields.oneOrMore("api").stream().map(api -> coordinator(api, problems)).toList();
     Path identity = fields.path("identity");
-    TlsFiles tls = tls(fields);
+    TlsFiles tls = NodeConfigs.tls(CommonReader.tls(fields));
     fields.close();
     return new Requester(
-        new ClientConfig(ring, requester, recordFile, pin, coordinators, identity, tls, base),
+        new ClientConfig(
+            ring, requester, recordFile, pin, coordinators, identity, tls, fields.base()),
         state);
   }
 
   private static StateFile state(HoconFields fields, Problems problems) {
     StateFile state =
         new StateFile(
-            fields.path("file"), sha256("record.state.sha256", fields.text("sha256"), problems));
+            fields.path("file"),
+            CommonReader.sha256("record.state.sha256", fields.text("sha256"), problems));
     fields.close();
     return state;
   }
 
   static ClientConfig.Coordinator coordinator(HoconFields api, Problems problems) {
-    String name = name(api, "coordinator", problems);
+    String name = CommonReader.name(api, "coordinator", problems);
     Endpoint endpoint = api.endpoint();
     api.close();
     return new ClientConfig.Coordinator(name, endpoint);
   }
 
-  private static String heading(Path file) {
-    return "This node cannot start with " + file;
-  }
-
-  private static void version(HoconFields fields, Problems problems) {
-    int version = fields.number("version");
-    if (version != VERSION) {
-      problems.add(Versions.unreadable(version, VERSION));
-    }
-  }
-
-  /** Reports a newer format version on its own, because its keys would all be listed as unknown. */
-  private static void refuseLaterVersion(Config config, Problems problems) {
-    if (problems.isEmpty()
-        && config.root().get("version") != null
-        && config.root().get("version").unwrapped() instanceof Integer version
-        && version > VERSION) {
-      problems.add(Versions.unreadable(version, VERSION));
-    }
-  }
-
-  private static TlsFiles tls(HoconFields fields) {
-    HoconFields tls = fields.object("tls");
-    TlsFiles files = new TlsFiles(tls.path("keystore"), tls.path("passphrase-file"));
-    tls.close();
-    return files;
-  }
-
   private static NodeConfig read(HoconFields fields, Problems problems) {
-    version(fields, problems);
-    String ring = name(fields, "ring", problems);
-    String node = name(fields, "node", problems);
-    HoconFields record = fields.object("record");
-    Path recordFile = record.path("file");
-    Octets pin = pin(record.text("sha256"), problems);
-    record.close();
-    Endpoint listen = fields.endpoint("listen");
-    Path identity = fields.path("identity");
-    Path agreement = fields.path("agreement");
-    TlsFiles tls = tls(fields);
-    Path log = fields.path("log");
+    String word = fields.text("role");
+    if (word.equals(Role.DEVICE.label())) {
+      return NodeConfigs.of(DeviceReader.read(fields, problems));
+    }
+    // An unknown role is reported with the role's own settings.
+    Role role =
+        Stream.of(Role.values())
+            .filter(one -> one.label().equals(word))
+            .findFirst()
+            .orElse(Role.AGENTS);
     BindReader local = new BindReader(fields, problems);
-    Part part = part(fields, local, problems);
-    NodeConfig.Bind bind =
-        new NodeConfig.Bind(
-            local.of("listen", listen),
-            part instanceof CoordinatorPart coordinator
-                ? Optional.of(local.of("api", coordinator.api()))
-                : Optional.empty());
+    CommonConfig common = CommonReader.read(fields, role, local, problems);
+    Part part = part(word, fields, local, problems);
+    Optional<Endpoint> api =
+        part instanceof CoordinatorPart coordinator
+            ? Optional.of(local.of("api", coordinator.api()))
+            : Optional.empty();
     local.close();
-    Duration retention =
-        part instanceof NodeConfig.ServicePart
-                || part instanceof NodeConfig.HeartbeatPart
-                || part instanceof NodeConfig.SatellitePart
-            ? NodeConfig.RETENTION
-            : fields.duration(
-                "archive-after", NodeConfig.RETENTION, Duration.ofDays(1), Duration.ofDays(36_500));
     fields.close();
-    return new NodeConfig(
-        ring, node, recordFile, pin, listen, identity, agreement, tls, log, part, bind, retention);
+    return NodeConfigs.of(common, part, api);
   }
 
-  private static GuardPart guard(HoconFields fields, BindReader local, Problems problems) {
-    GuardPart guard = GuardReader.guard(fields, problems);
-    return new GuardPart(
-        local.of("guard", guard.listen()), guard.folder(), guard.threats(), guard.webhook());
-  }
-
-  private static Part part(HoconFields fields, BindReader local, Problems problems) {
-    String role = fields.text("role");
+  private static Part part(String role, HoconFields fields, BindReader local, Problems problems) {
     switch (role) {
-      case "device" -> {
-        HoconFields device = fields.object("device");
-        Part part =
-            new DevicePart(
-                device.path("shares"),
-                PassphraseSource.read(device, problems),
-                device.oneOf("engine", "auto", List.of("auto", "openssl", "conscrypt", "java")),
-                device.oneOf("split", "off", List.of("on", "off")).equals("on"),
-                lockOut(device, problems),
-                device.has("guard")
-                    ? Optional.of(guard(device.object("guard"), local, problems))
-                    : Optional.empty());
-        device.close();
-        return part;
-      }
       case "agents" -> {
         Optional<NodeConfig.Console> console =
             fields.has("console")
@@ -234,7 +162,7 @@ public final class NodeConfigReader {
       }
       case "message-server" -> {
         HoconFields server = fields.object("message-server");
-        Part part = new MessageServerPart(lockOut(server, problems));
+        Part part = new MessageServerPart(GuardReader.lockOut(server, problems));
         server.close();
         return part;
       }
@@ -249,7 +177,7 @@ public final class NodeConfigReader {
                     .toList(),
                 heartbeat.has("software")
                     ? heartbeat.texts("software").stream()
-                        .map(hash -> sha256("heartbeat.software", hash, problems))
+                        .map(hash -> CommonReader.sha256("heartbeat.software", hash, problems))
                         .toList()
                     : List.of());
         heartbeat.close();
@@ -272,12 +200,6 @@ public final class NodeConfigReader {
     }
   }
 
-  private static LockOutPolicy lockOut(HoconFields part, Problems problems) {
-    return part.has("lock-out")
-        ? GuardReader.lockOut(part.object("lock-out"), problems)
-        : LockOutPolicy.DEFAULT;
-  }
-
   private static List<Beat.Kind> kinds(String word) {
     return switch (word) {
       case "sequence" -> List.of(Beat.Kind.SEQUENCE);
@@ -288,7 +210,7 @@ public final class NodeConfigReader {
 
   private static NodeConfig.Target target(HoconFields fields, Problems problems) {
     NodeConfig.Target target =
-        new NodeConfig.Target(name(fields, "device", problems), fields.endpoint());
+        new NodeConfig.Target(CommonReader.name(fields, "device", problems), fields.endpoint());
     fields.close();
     return target;
   }
@@ -313,7 +235,7 @@ public final class NodeConfigReader {
     List<CardFiles> hosted = new ArrayList<>();
     List<String> people = new ArrayList<>();
     for (HoconFields fields : cards) {
-      String agent = name(fields, "agent", problems);
+      String agent = CommonReader.name(fields, "agent", problems);
       String policy = fields.oneOf("policy", "auto", List.of("auto", "refuse", AgentState.ASK));
       if (!policy.equals(AgentState.ASK)) {
         hosted.add(new CardFiles(agent, fields.path("card"), fields.path("pin-file"), policy));
@@ -331,80 +253,13 @@ public final class NodeConfigReader {
     return new AgentsPart(hosted, people, held, console);
   }
 
-  private static String name(HoconFields fields, String key, Problems problems) {
-    String name = fields.text(key);
-    if (!name.equals("?") && !Name.isValid(name)) {
-      problems.add(
-          key + " must be 1 to 32 of a-z, 0-9 and '-', got '" + Name.printable(name) + "'");
-    }
-    return name;
-  }
-
-  private static Octets pin(String hex, Problems problems) {
-    return sha256("record.sha256", hex, problems);
-  }
-
-  private static Octets sha256(String key, String hex, Problems problems) {
-    if (!hex.matches("[0-9a-f]{64}")) {
-      problems.add(key + " must be 64 lower-case hex digits");
-      return Octets.EMPTY;
-    }
-    return Octets.ofHex(hex);
-  }
-
-  /**
-   * Returns true if the device is marked as erased. Its missing files are then expected, and not
-   * reported.
-   */
-  private static boolean isErased(NodeConfig config) {
-    return config.part() instanceof DevicePart device
-        && device
-            .guard()
-            .filter(guard -> Files.exists(guard.folder().resolve(GuardPart.ERASED)))
-            .isPresent();
-  }
-
-  private static void refuseErased(NodeConfig config, Path file) {
-    if (isErased(config)) {
-      throw new ConfigException(
-          heading(file),
-          List.of(
-              "this device is erased by its guard, and its log says why: it never signs again, and"
-                  + " the ring goes on without it (countersign member revoke "
-                  + config.node()
-                  + ")"),
-          false,
-          false,
-          config);
-    }
-  }
-
   private static void checkFiles(NodeConfig config, Problems problems) {
-    problems.trusted("ring record", config.recordFile());
-    problems.secret("identity key", config.identity());
-    problems.secret("agreement key", config.agreement());
-    problems.secret("TLS key", config.tls().keystore());
-    problems.secret("passphrase of the TLS key", config.tls().passphraseFile());
-    problems.writableFolder("log directory", config.log());
-    if (config.part() instanceof DevicePart device) {
-      if (device.guard().isPresent()) {
-        problems.writableFolder("guard directory", device.guard().get().folder());
-        problems.itself("agreement key", config.agreement());
-        device
-            .passphrase()
-            .plainFile()
-            .ifPresent(file -> problems.itself("passphrase of the shares", file));
-      }
-      problems.privateFolder("share directory", device.shares());
-      PassphraseSource source = device.passphrase();
-      if (source
-          .credential()
-          .isEmpty()) { // systemd protects a credential, and only its unit has it.
-        problems.secret(
-            source.token().isEmpty() ? "passphrase of the shares" : "PIN of the token",
-            source.file());
-      }
-    } else if (config.part() instanceof AgentsPart agents) {
+    if (config.part() instanceof DevicePart) {
+      DeviceReader.checkFiles(NodeConfigs.device(config), problems);
+      return;
+    }
+    CommonReader.checkFiles(NodeConfigs.common(config), problems);
+    if (config.part() instanceof AgentsPart agents) {
       for (CardFiles card : agents.cards()) {
         problems.secret("card of " + card.agent(), card.card());
         problems.secret("PIN of " + card.agent(), card.pinFile());

@@ -1,6 +1,8 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.GuardReader;
 import io.countersign.deploy.config.internal.Hocon;
+import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.deploy.config.internal.OAuthClient;
 import io.countersign.deploy.config.internal.Origin;
 import jakarta.mail.internet.AddressException;

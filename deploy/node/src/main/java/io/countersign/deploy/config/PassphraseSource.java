@@ -1,10 +1,9 @@
 package io.countersign.deploy.config;
 
-import io.countersign.agent.CardException;
-import io.countersign.agent.internal.TokenSecret;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.engine.Passphrase;
+import io.countersign.protocol.internal.node.TokenSecret;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
@@ -42,32 +41,6 @@ public record PassphraseSource(Path file, String credential, String token) {
   /** Returns true if a credential can have this name. */
   public static boolean isCredentialName(String name) {
     return CREDENTIAL.matcher(name).matches();
-  }
-
-  static PassphraseSource read(HoconFields device, Problems problems) {
-    boolean onToken = device.has("passphrase-token");
-    String token = onToken ? device.text("passphrase-token") : "";
-    String secret = onToken ? "pin" : "passphrase";
-    boolean byCredential = device.has(secret + "-credential");
-    if ((onToken && device.has("passphrase-file"))
-        || (byCredential && device.has(secret + "-file"))) {
-      problems.add("device names two sources of its passphrase or PIN: remove one");
-    }
-    if (onToken) {
-      try {
-        TokenSecret unused = new TokenSecret(token);
-      } catch (CardException e) {
-        problems.add("device.passphrase-token: " + e.getMessage());
-      }
-    }
-    if (!byCredential) {
-      return new PassphraseSource(device.path(secret + "-file"), "", token);
-    }
-    String name = device.text(secret + "-credential");
-    if (!isCredentialName(name)) {
-      problems.add("device." + secret + "-credential must be a credential's name, not a path");
-    }
-    return new PassphraseSource(Path.of(""), name, token);
   }
 
   /** Returns the file of the passphrase itself, unless a credential or token holds it. */
@@ -117,9 +90,12 @@ public record PassphraseSource(Path file, String credential, String token) {
   private <T> T onToken(BiFunction<TokenSecret, byte[], T> action) {
     byte[] pin = Secrets.octets(secretFile());
     try {
-      return action.apply(new TokenSecret(token), pin);
-    } catch (CardException e) {
-      throw new TlsException("the token with the shares' passphrase: " + e.getMessage());
+      return action.apply(
+          new TokenSecret(
+              token,
+              (message, cause) ->
+                  new TlsException("the token with the shares' passphrase: " + message)),
+          pin);
     } finally {
       Arrays.fill(pin, (byte) 0);
     }

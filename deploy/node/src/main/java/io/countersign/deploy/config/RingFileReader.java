@@ -3,6 +3,7 @@ package io.countersign.deploy.config;
 import com.typesafe.config.Config;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.config.internal.Hocon;
+import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;

@@ -3,6 +3,7 @@ package io.countersign.deploy.config;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import io.countersign.deploy.config.internal.Hocon;
+import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.protocol.evidence.MachineRule;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.guard.SatelliteOperators;
 import java.util.List;

@@ -2,6 +2,7 @@ package io.countersign.deploy.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.deploy.config.internal.Section;
 import java.nio.file.Path;
 import java.util.Map;

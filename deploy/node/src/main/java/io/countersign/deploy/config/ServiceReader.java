@@ -1,6 +1,8 @@
 package io.countersign.deploy.config;
 
 import io.countersign.deploy.config.NodeConfig.ServicePart;
+import io.countersign.deploy.config.internal.BindReader;
+import io.countersign.deploy.config.internal.HoconFields;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,7 +25,7 @@ final class ServiceReader {
             fields.has("guard")
                 ? Optional.of(guard(fields.object("guard"), local))
                 : Optional.empty(),
-            fields.blocks(BLOCKS));
+            new ServiceBlocks(fields.blocks(BLOCKS), fields.base()));
     fields.close();
     return part;
   }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.config;
 
+import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;

@@ -17,6 +17,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.zip.ZipException;
+import java.util.zip.ZipFile;
 
 /**
  * Starts child processes of this program with the current Java runtime, class path and class data
@@ -35,7 +37,10 @@ public final class JavaCommand implements NodeCommand {
   /** System property that selects the nodes' log format: {@code text} or {@code json}. */
   private static final String LOG_FORM = "countersign.log.form";
 
-  /** The main class of every process of this program. */
+  /** The main class of a device. It takes {@link #MAIN} as its first argument. */
+  private static final String DEVICE_MAIN = "io.countersign.deploy.node.DeviceMain";
+
+  /** The main class of every other process of this program. */
   static final String MAIN = "io.countersign.deploy.Main";
 
   private static final String ANY_ENGINE = "auto";
@@ -103,6 +108,10 @@ public final class JavaCommand implements NodeCommand {
     command.add("-D" + QuietStart.PROPERTY + "=" + quietUntil.toEpochMilli());
     command.add("-Dcountersign.run=" + node.run());
     command.add("-D" + LOG_FORM + "=" + System.getProperty(LOG_FORM, "text"));
+    if (node.role().equals(Optional.of(Role.DEVICE))
+        && (build.isEmpty() || hasDeviceMain(build.get()))) {
+      command.add(DEVICE_MAIN);
+    }
     command.addAll(List.of(MAIN, "node", "run", "--conf", node.config().toString()));
     if (endWithParent) {
       command.addAll(List.of("--parent", Long.toString(ProcessHandle.current().pid())));
@@ -115,6 +124,20 @@ public final class JavaCommand implements NodeCommand {
     limitNativeHeap(builder);
     surroundings.prepare(node, builder);
     return builder.start();
+  }
+
+  /** Returns false for release 0.6.0 and earlier, to which a node may be taken back. */
+  private static boolean hasDeviceMain(Path build) throws IOException {
+    for (Path library : BuildChoice.classPath(build)) {
+      if (library.getFileName().toString().startsWith("deploy-node-")) {
+        try (ZipFile jar = new ZipFile(library.toFile())) {
+          return jar.getEntry(DEVICE_MAIN.replace('.', '/') + ".class") != null;
+        } catch (ZipException e) {
+          return false; // The node then fails to start, and the update is rolled back.
+        }
+      }
+    }
+    return false;
   }
 
   static void limitNativeHeap(ProcessBuilder builder) {

@@ -41,6 +41,7 @@ import io.countersign.deploy.cluster.Seeds;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.notify.internal.ApproverNotifier;
 import io.countersign.deploy.review.internal.RecordTitles;
 import io.countersign.deploy.systemd.internal.Readiness;
@@ -116,7 +117,7 @@ final class CoordinatorPart implements NodePart {
       Optional<ApproverNotifier> notifier)
       throws IOException {
     String name = config.node();
-    LogStore store = disk.apply(LogRetention.store(config));
+    LogStore store = disk.apply(LogRetention.store(NodeConfigs.common(config)));
     CoordinatorLog log =
         CoordinatorLog.open(store, name, keys.ring(), keys.identity()::sign, clock);
     Optional<Database> database = coordinator.database().map(NodeConfig.DatabasePart::open);

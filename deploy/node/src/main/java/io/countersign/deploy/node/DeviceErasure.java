@@ -1,6 +1,7 @@
 package io.countersign.deploy.node;
 
-import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.internal.CommonConfig;
+import io.countersign.deploy.config.internal.DeviceConfig;
 import io.countersign.deploy.guard.Destruction;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.device.GuardRecords;
@@ -23,13 +24,14 @@ final class DeviceErasure {
   private DeviceErasure() {}
 
   /** A credential is out of the device's reach, and opens nothing once the shares are gone. */
-  static GuardSetup.Destruction of(
-      NodeConfig config, NodeConfig.DevicePart device, NodeConfig.GuardPart guard) {
+  static GuardSetup.Destruction of(DeviceConfig device, DeviceConfig.Guard guard) {
     Destruction files =
         new Destruction(
-            guard.folder().resolve(NodeConfig.GuardPart.ERASED),
+            guard.folder().resolve(DeviceConfig.Guard.ERASED),
             device.shares(),
-            Stream.concat(device.passphrase().plainFile().stream(), Stream.of(config.agreement()))
+            Stream.concat(
+                    device.passphrase().plainFile().stream(),
+                    Stream.of(device.common().agreement()))
                 .toList());
     return () -> {
       List<String> onlyRemoved = files.run();
@@ -46,12 +48,12 @@ final class DeviceErasure {
    * Completes an interrupted erasure. The process may have stopped after marking the device as
    * erased, but before destroying every file or writing the audit entry.
    *
-   * @param config the configuration of an erased device
+   * @param device the configuration of an erased device
    */
-  static void finish(NodeConfig config, Clock clock) {
-    if (config.part() instanceof NodeConfig.DevicePart device && device.guard().isPresent()) {
+  static void finish(DeviceConfig device, Clock clock) {
+    if (device.guard().isPresent()) {
       try {
-        List<String> onlyRemoved = of(config, device, device.guard().get()).run();
+        List<String> onlyRemoved = of(device, device.guard().get()).run();
         if (!onlyRemoved.isEmpty()) {
           LOG.error("removed without being overwritten: {}", onlyRemoved);
         }
@@ -60,11 +62,11 @@ final class DeviceErasure {
             "some secret files could not be destroyed; delete them by hand: {}", Causes.of(e));
         return;
       }
-      record(config, clock);
+      record(device.common(), clock);
     }
   }
 
-  private static void record(NodeConfig config, Clock clock) {
+  private static void record(CommonConfig config, Clock clock) {
     try {
       byte[] pem = SecretFile.read(config.identity());
       try (IdentitySigner identity = IdentitySigner.fromPem(pem)) {

@@ -2,8 +2,9 @@ package io.countersign.deploy.node;
 
 import akka.actor.typed.Behavior;
 import io.countersign.deploy.audit.internal.LogRetention;
-import io.countersign.deploy.config.NodeConfig;
-import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.CommonConfig;
+import io.countersign.deploy.config.internal.DeviceConfig;
+import io.countersign.deploy.config.internal.OwnKeys;
 import io.countersign.deploy.guard.AlarmHook;
 import io.countersign.deploy.notify.internal.WebhookSecret;
 import io.countersign.device.AlarmSink;
@@ -41,7 +42,7 @@ final class DevicePart implements NodePart {
   private static final Logger LOG = LoggerFactory.getLogger(DevicePart.class);
 
   private final String name;
-  private final NodeKeys keys;
+  private final OwnKeys keys;
   private final ShareVault vault;
   private final DeviceShares shares;
   private final DeviceLog log;
@@ -52,7 +53,7 @@ final class DevicePart implements NodePart {
 
   private DevicePart(
       String name,
-      NodeKeys keys,
+      OwnKeys keys,
       ShareVault vault,
       DeviceShares shares,
       DeviceLog log,
@@ -77,12 +78,9 @@ final class DevicePart implements NodePart {
    * @throws io.countersign.protocol.engine.ShareFileException if the passphrase is wrong
    */
   static DevicePart open(
-      NodeConfig config,
-      NodeConfig.DevicePart device,
-      NodeKeys keys,
-      Clock clock,
-      UnaryOperator<LogStore> storage)
+      DeviceConfig device, OwnKeys keys, Clock clock, UnaryOperator<LogStore> storage)
       throws IOException {
+    CommonConfig config = device.common();
     SecretArithmetic engine = engine(device.engine());
     for (EngineReport report : Engines.tried()) {
       LOG.atLevel(report.usable() ? Level.INFO : Level.WARN).log("{}", report);
@@ -120,30 +118,19 @@ final class DevicePart implements NodePart {
     AlarmSink alarms = hook.<AlarmSink>map(h -> h).orElse(AlarmSink.NONE);
     Optional<GuardSetup> guard = Optional.empty();
     if (device.guard().isPresent()) {
-      guard =
-          Optional.of(
-              GuardParts.open(
-                  config,
-                  device,
-                  device.guard().get(),
-                  keys,
-                  vault,
-                  shares::open,
-                  log,
-                  alarms,
-                  clock));
+      guard = Optional.of(GuardParts.open(device, keys, vault, shares::open, log, alarms, clock));
     }
     shares.watch().ifPresent(TokenWatch::start);
     return new DevicePart(
         config.node(), keys, vault, shares, log, clock, device.lockOut(), guard, hook);
   }
 
-  private static Optional<AlarmHook> alarmHook(
-      NodeConfig.DevicePart device, String ring, Clock clock) throws IOException {
-    if (device.guard().flatMap(NodeConfig.GuardPart::webhook).isEmpty()) {
+  private static Optional<AlarmHook> alarmHook(DeviceConfig device, String ring, Clock clock)
+      throws IOException {
+    if (device.guard().flatMap(DeviceConfig.Guard::webhook).isEmpty()) {
       return Optional.empty();
     }
-    NodeConfig.GuardPart guard = device.guard().orElseThrow();
+    DeviceConfig.Guard guard = device.guard().orElseThrow();
     byte[] secret = WebhookSecret.of(guard.folder());
     return Optional.of(
         new AlarmHook(guard.webhook().orElseThrow(), ring, clock, AlarmHook.PAUSES, secret));

@@ -1,8 +1,8 @@
 package io.countersign.deploy.node;
 
 import io.countersign.deploy.config.Endpoint;
-import io.countersign.deploy.config.NodeConfig;
-import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.CommonConfig;
+import io.countersign.deploy.config.internal.OwnKeys;
 import io.countersign.deploy.guard.SatellitePort;
 import io.countersign.device.SatelliteSetup;
 import io.countersign.protocol.evidence.GuardPolicy;
@@ -24,7 +24,7 @@ final class DeviceSatellites {
    *
    * @throws IllegalArgumentException if a satellite's address is invalid
    */
-  static SatelliteSetup setup(NodeConfig config, NodeKeys keys) {
+  static SatelliteSetup setup(CommonConfig config, OwnKeys keys) {
     Ring ring = keys.ring();
 
     SecureRandom random = new SecureRandom();

@@ -1,6 +1,6 @@
 package io.countersign.deploy.node;
 
-import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.internal.DeviceConfig;
 import io.countersign.device.ShareSource;
 import io.countersign.device.ShareVault;
 import io.countersign.device.internal.check.PauseFile;
@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param name the device's name
  */
 record DeviceShares(
-    NodeConfig.DevicePart device,
+    DeviceConfig device,
     Ring ring,
     String name,
     SecretArithmetic engine,

@@ -4,6 +4,7 @@ import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.device.AlarmSink;
 import io.countersign.device.DeviceErased;
 import io.countersign.device.DeviceLog;
@@ -55,7 +56,7 @@ public final class DrilledDevice implements AutoCloseable {
       if (e.erased().isEmpty()) {
         throw e;
       }
-      DeviceErasure.finish(e.erased().get(), clock);
+      DeviceErasure.finish(NodeConfigs.device(e.erased().get()), clock);
       return Optional.empty();
     }
   }
@@ -68,7 +69,9 @@ public final class DrilledDevice implements AutoCloseable {
     NodeKeys keys = NodeKeys.open(config, clock);
     SecretArithmetic engine = DevicePart.engine(device.engine());
     Supplier<ShareVault> opening =
-        new DeviceShares(device, keys.ring(), config.node(), engine, Optional.empty())::open;
+        new DeviceShares(
+                NodeConfigs.device(config), keys.ring(), config.node(), engine, Optional.empty())
+            ::open;
     DeviceLog log = DeviceLog.open(config.log(), config.node(), keys.identity(), clock);
     if (!guarded) {
       return new DrilledDevice(keys, log, opening.get(), Optional.empty());
@@ -76,7 +79,7 @@ public final class DrilledDevice implements AutoCloseable {
     ShareVault vault = ShareVault.closed(engine);
     GuardSetup guard =
         GuardParts.open(
-            config, device, device.guard().get(), keys, vault, opening, log, AlarmSink.NONE, clock);
+            NodeConfigs.device(config), keys, vault, opening, log, AlarmSink.NONE, clock);
     return new DrilledDevice(
         keys, log, vault, Optional.of(new GuardDrill(guard, keys.ring(), keys.identity())));
   }

@@ -1,7 +1,8 @@
 package io.countersign.deploy.node;
 
-import io.countersign.deploy.config.NodeConfig;
-import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.CommonConfig;
+import io.countersign.deploy.config.internal.DeviceConfig;
+import io.countersign.deploy.config.internal.OwnKeys;
 import io.countersign.deploy.guard.BeatPort;
 import io.countersign.deploy.guard.BootClock;
 import io.countersign.deploy.guard.MarkFile;
@@ -35,16 +36,16 @@ final class GuardParts {
    *     hashing
    */
   static GuardSetup open(
-      NodeConfig config,
-      NodeConfig.DevicePart device,
-      NodeConfig.GuardPart guard,
-      NodeKeys keys,
+      DeviceConfig device,
+      OwnKeys keys,
       ShareVault vault,
       Supplier<ShareVault> opening,
       DeviceLog log,
       AlarmSink alarms,
       Clock clock)
       throws IOException {
+    CommonConfig config = device.common();
+    DeviceConfig.Guard guard = device.guard().orElseThrow();
     Ring ring = keys.ring();
     MarkFile marks = new MarkFile(guard.folder(), config.node(), keys.identity());
     Mark mark;
@@ -72,7 +73,7 @@ final class GuardParts {
         vault,
         opening,
         log,
-        DeviceErasure.of(config, device, guard),
+        DeviceErasure.of(device, guard),
         new BeatPort(guard.listen()),
         guard.threats(),
         satellites,
@@ -90,7 +91,7 @@ final class GuardParts {
   }
 
   private static Optional<SatelliteSetup> satellites(
-      NodeConfig config, NodeKeys keys, BeatOpener opener) {
+      CommonConfig config, OwnKeys keys, BeatOpener opener) {
     try {
       return Optional.of(DeviceSatellites.setup(config, keys));
     } catch (IllegalArgumentException | IllegalStateException failed) {
@@ -103,7 +104,7 @@ final class GuardParts {
    * Derives keys for all the ring's heartbeat sources, because a later configuration record may
    * change which of them count.
    */
-  private static BeatOpener opener(NodeConfig config, NodeKeys keys) {
+  private static BeatOpener opener(CommonConfig config, OwnKeys keys) {
     Ring ring = keys.ring();
     BeatOpener opener =
         new BeatOpener(

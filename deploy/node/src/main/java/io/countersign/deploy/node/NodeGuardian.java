@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -28,8 +29,10 @@ final class NodeGuardian {
   private static final Duration LINGER = Duration.ofSeconds(2);
 
   private final BiConsumer<NodeExit, String> stop;
+  private final Function<Throwable, NodeExit> exitOf;
 
-  private NodeGuardian(BiConsumer<NodeExit, String> stop) {
+  private NodeGuardian(Function<Throwable, NodeExit> exitOf, BiConsumer<NodeExit, String> stop) {
+    this.exitOf = exitOf;
     this.stop = stop;
   }
 
@@ -44,6 +47,7 @@ final class NodeGuardian {
       NodeTransport transport,
       BooleanSupplier revoked,
       Supplier<Optional<String>> change,
+      Function<Throwable, NodeExit> exitOf,
       BiConsumer<NodeExit, String> ending) {
     return Behaviors.setup(
         context -> {
@@ -62,6 +66,7 @@ final class NodeGuardian {
                   context.getExecutionContext());
           NodeGuardian guardian =
               new NodeGuardian(
+                  exitOf,
                   (how, why) -> {
                     ending.accept(how, why);
                     context.getSystem().terminate();
@@ -114,7 +119,7 @@ final class NodeGuardian {
             failed -> {
               Throwable cause = failed.getCause();
               context.getLog().error("{} failed", failed.getRef().path().name(), cause);
-              stop.accept(Failures.exitOf(cause), Causes.of(cause));
+              stop.accept(exitOf.apply(cause), Causes.of(cause));
               return Behaviors.same();
             })
         .onSignal(

@@ -3,6 +3,7 @@ package io.countersign.deploy.node;
 import io.countersign.coordinator.journal.JournalStore;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.notify.internal.ApproverNotifier;
 import io.countersign.protocol.log.LogStore;
 import java.io.IOException;
@@ -30,8 +31,8 @@ class NodeParts {
    * @throws IOException if a log or journal cannot be used
    */
   NodePart open(NodeConfig config, NodeKeys keys, Clock clock) throws IOException {
-    if (config.part() instanceof NodeConfig.DevicePart device) {
-      return DevicePart.open(config, device, keys, clock, this::log);
+    if (config.part() instanceof NodeConfig.DevicePart) {
+      return DevicePart.open(NodeConfigs.device(config), keys, clock, this::log);
     }
     if (config.part() instanceof NodeConfig.AgentsPart agents) {
       AgentsPart part = AgentsPart.open(config, agents, keys, clock);

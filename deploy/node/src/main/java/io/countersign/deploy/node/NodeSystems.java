@@ -9,7 +9,6 @@ import akka.remote.RemoteTransportException;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import io.countersign.coordinator.journal.JournalSetup;
 import io.countersign.deploy.cluster.AkkaClassLoader;
 import io.countersign.deploy.cluster.ClusterSettings;
 import io.countersign.deploy.cluster.PinnedSslEngineProvider;
@@ -17,8 +16,8 @@ import io.countersign.deploy.cluster.RingSetup;
 import io.countersign.deploy.cluster.Seeds;
 import io.countersign.deploy.cluster.internal.QuietStart;
 import io.countersign.deploy.config.Endpoint;
-import io.countersign.deploy.config.NodeConfig;
-import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.CommonConfig;
+import io.countersign.deploy.config.internal.OwnKeys;
 import io.countersign.deploy.link.LinkServer;
 import io.countersign.deploy.node.internal.RejoiningCluster;
 import io.countersign.deploy.node.internal.SharedNode;
@@ -46,20 +45,20 @@ import org.slf4j.LoggerFactory;
 final class NodeSystems {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSystems.class);
 
-  private final NodeConfig config;
-  private final NodeKeys keys;
+  private final CommonConfig config;
+  private final OwnKeys keys;
   private final Ring ring;
   private final Clock clock;
-  private final JournalSetup journal;
+  private final ActorSystemSetup extra;
   private final MemberCrashes crashes;
   private final Optional<SharedNode> shared = SharedNode.current();
 
-  NodeSystems(NodeConfig config, NodeKeys keys, Clock clock, JournalSetup journal) {
+  NodeSystems(CommonConfig config, OwnKeys keys, Clock clock, ActorSystemSetup extra) {
     this.config = config;
     this.keys = keys;
     this.ring = keys.ring();
     this.clock = clock;
-    this.journal = journal;
+    this.extra = extra;
     this.crashes = new MemberCrashes(clock);
   }
 
@@ -127,7 +126,7 @@ final class NodeSystems {
         PeerPolicy.link(ring, config.node())
             .telling(refused -> LOG.warn("rejected a connection: {}", refused.getMessage()));
     RingTls tls = new RingTls(keys.tls(), ring, policy, clock);
-    return NodeTransport.link(new LinkServer(tls, config.bind().listen()), config.bind().listen());
+    return NodeTransport.link(new LinkServer(tls, config.bind()), config.bind());
   }
 
   private ActorSystem<Void> start(Behavior<Void> guardian, Config own, ClusterSettings settings)
@@ -137,20 +136,20 @@ final class NodeSystems {
     Config akka =
         own.withFallback(shared.map(SharedNode::settings).orElseGet(ConfigFactory::empty))
             .withFallback(QuietStart.settings(config.role(), clock.instant()))
-            .withFallback(settings.toConfig(config.bind().listen(), loader));
+            .withFallback(settings.toConfig(config.bind(), loader));
     ActorSystemSetup setup =
-        ActorSystemSetup.create(
-            BootstrapSetup.create(akka).withClassloader(loader),
-            SSLEngineProviderSetup.create(
-                system -> new PinnedSslEngineProvider(tls, ClusterSettings.MAXIMUM_FRAME)),
-            journal,
-            new RingSetup(ring));
+        extra
+            .and(BootstrapSetup.create(akka).withClassloader(loader))
+            .and(
+                SSLEngineProviderSetup.create(
+                    system -> new PinnedSslEngineProvider(tls, ClusterSettings.MAXIMUM_FRAME)))
+            .and(new RingSetup(ring));
     try {
       return create(guardian, setup);
     } catch (RemoteTransportException | CompletionException | TimeoutException e) {
       throw new IOException(
           "the node cannot listen at "
-              + config.bind().listen()
+              + config.bind()
               + ": "
               + e.getMessage()
               + ". Stop the program that uses the port; or, if the address is not this machine's,"

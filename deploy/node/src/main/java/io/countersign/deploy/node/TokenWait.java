@@ -1,7 +1,5 @@
 package io.countersign.deploy.node;
 
-import io.countersign.deploy.config.NodeConfig;
-import io.countersign.deploy.config.internal.SecretPaths;
 import io.countersign.deploy.systemd.internal.Readiness;
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.engine.internal.token.ProtectedFiles;
@@ -10,6 +8,7 @@ import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +22,11 @@ final class TokenWait {
   private TokenWait() {}
 
   /** Blocks until the files open, which caches their keys. Returns at once without a token. */
-  static void untilOpen(NodeConfig config) {
+  static void untilOpen(String node, List<Path> files) {
     String reported = "";
-    for (String problem = problem(config); !problem.isEmpty(); problem = problem(config)) {
+    for (String problem = problem(files); !problem.isEmpty(); problem = problem(files)) {
       if (!problem.equals(reported)) {
-        LOG.error("{} waits for its token: {}", config.node(), problem);
+        LOG.error("{} waits for its token: {}", node, problem);
         Readiness.report(); // The machine's boot must not wait too.
         Readiness.status("waits for its token: " + problem);
         reported = problem;
@@ -40,13 +39,13 @@ final class TokenWait {
       }
     }
     if (!reported.isEmpty()) {
-      LOG.info("the token of {} works again", config.node());
+      LOG.info("the token of {} works again", node);
       Readiness.status("");
     }
   }
 
-  private static String problem(NodeConfig config) {
-    for (Path file : SecretPaths.of(config)) {
+  private static String problem(List<Path> files) {
+    for (Path file : files) {
       try {
         if (ProtectedFiles.isEncrypted(file)) {
           Arrays.fill(SecretFile.read(file), (byte) 0);

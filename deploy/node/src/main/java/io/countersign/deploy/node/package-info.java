@@ -2,8 +2,9 @@
  * The node process: start-up, wiring of the configured role, and exit codes.
  *
  * <ul>
- *   <li>{@link io.countersign.deploy.node.NodeMain} reads the configuration, opens the keys and has
- *       {@code NodeSystems} start {@code NodeGuardian}, the root actor.
+ *   <li>{@code DeviceMain} for a device, or {@link io.countersign.deploy.node.NodeMain} for any
+ *       role, reads the configuration and opens the keys. {@code NodeRun} then has {@code
+ *       NodeSystems} start {@code NodeGuardian}, the root actor.
  *   <li>{@code NodePart} has one implementation for each role that runs actors; {@code NodeParts}
  *       selects it. {@code GuardParts} and {@code DeviceSatellites} assemble a device's guard, and
  *       {@code SatelliteParts} a satellite.

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.countersign.coordinator.journal.FileJournalStore;
+import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.membership.internal.OwnHost;
 import io.countersign.protocol.internal.net.FakeNetwork;
 import java.io.IOException;
@@ -73,8 +74,8 @@ class BindReaderTest {
   private NodeConfig started(String text, String... addresses) throws IOException {
     FakeNetwork network = new FakeNetwork("192.0.2.1", "2001:db8::1");
     Stream.of("node.example", "api.example").forEach(name -> network.name(name, addresses));
-    return new OwnHost(network)
-        .applied(Files.writeString(folder.resolve("started.conf"), text), read(text));
+    return Moves.bound(
+        new OwnHost(network), Files.writeString(folder.resolve("started.conf"), text), read(text));
   }
 
   @Test

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import io.countersign.deploy.config.internal.BindReader;
+import io.countersign.deploy.config.internal.HoconFields;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 

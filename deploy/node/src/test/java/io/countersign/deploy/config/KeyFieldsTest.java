@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
+import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.protocol.ceremony.PlanKey;
 import java.nio.file.Path;
 import java.util.List;

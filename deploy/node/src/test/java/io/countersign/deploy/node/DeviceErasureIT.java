@@ -17,9 +17,11 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Clock;
 import java.util.List;
+import java.util.function.ToIntBiFunction;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that an interrupted erasure is completed at the next start. */
 class DeviceErasureIT {
@@ -49,6 +51,10 @@ class DeviceErasureIT {
 
   @TempDir private Path folder = Path.of("");
 
+  static Stream<ToIntBiFunction<Path, Clock>> entryPoints() {
+    return Stream.of(DeviceMain::run, NodeMain::run);
+  }
+
   private Path file(String name, String text) throws IOException {
     Path file = folder.resolve(name);
     Files.createDirectories(file.resolveSibling(""));
@@ -56,8 +62,10 @@ class DeviceErasureIT {
     return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
   }
 
-  @Test
-  void onlyTheLogEntryNeedsTheToken(@TempDir Path hsm) throws Exception {
+  @ParameterizedTest
+  @MethodSource("entryPoints")
+  void onlyTheLogEntryNeedsTheToken(ToIntBiFunction<Path, Clock> main, @TempDir Path hsm)
+      throws Exception {
     Path conf = file("node.conf", CONF);
     file("guard/ERASED", "erased");
     SoftToken token = SoftToken.in(hsm);
@@ -75,19 +83,21 @@ class DeviceErasureIT {
       DeviceLog.create(log, "amber", identity, clock);
       ProtectedFiles.forget();
       token.withdraw();
-      assertThat(NodeMain.run(conf, clock)).isEqualTo(NodeExit.ERASED.code());
+      assertThat(main.applyAsInt(conf, clock)).isEqualTo(NodeExit.ERASED.code());
       assertThat(left).noneMatch(Files::exists);
 
       token.putBack();
-      assertThat(NodeMain.run(conf, clock)).isEqualTo(NodeExit.ERASED.code());
+      assertThat(main.applyAsInt(conf, clock)).isEqualTo(NodeExit.ERASED.code());
       assertThat(GuardRecords.completeErasing(log, "amber", identity, clock))
           .as("the entry is still missing")
           .isFalse();
     }
   }
 
-  @Test
-  void theNextStartDestroysWhatIsLeftAndEndsAsErased() throws IOException {
+  @ParameterizedTest
+  @MethodSource("entryPoints")
+  void theNextStartDestroysWhatIsLeftAndEndsAsErased(ToIntBiFunction<Path, Clock> main)
+      throws IOException {
     Path conf = file("node.conf", CONF);
     file("guard/ERASED", "erased");
     List<Path> left =
@@ -101,12 +111,12 @@ class DeviceErasureIT {
       file("keys/identity.pem", new String(pair.pkcs8Pem(), StandardCharsets.US_ASCII));
       DeviceLog.create(log, "amber", IdentitySigner.fromPem(pair.pkcs8Pem()), clock);
     }
-    assertThat(NodeMain.run(conf, clock)).isEqualTo(NodeExit.ERASED.code());
+    assertThat(main.applyAsInt(conf, clock)).isEqualTo(NodeExit.ERASED.code());
     assertThat(left).noneMatch(Files::exists);
     try (Stream<Path> shares = Files.list(folder.resolve("shares"))) {
       assertThat(shares).isEmpty();
     }
-    assertThat(NodeMain.run(conf, clock)).isEqualTo(NodeExit.ERASED.code());
+    assertThat(main.applyAsInt(conf, clock)).isEqualTo(NodeExit.ERASED.code());
     // The log has exactly one erasure entry, wherever the process was killed.
     String text;
     try (Stream<Path> segments = Files.list(log)) {

@@ -8,6 +8,7 @@ import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.guard.BootClock;
 import io.countersign.deploy.guard.MarkFile;
 import io.countersign.deploy.local.RingFolder;
@@ -59,13 +60,10 @@ class GuardPartsIT {
 
   private static GuardSetup open(NodeConfig config, NodeKeys keys, DeviceLog log)
       throws IOException {
-    NodeConfig.DevicePart device = (NodeConfig.DevicePart) config.part();
     SecretArithmetic engine = DevicePart.engine("java");
     try (ShareVault vault = ShareVault.closed(engine)) {
       return GuardParts.open(
-          config,
-          device,
-          device.guard().orElseThrow(),
+          NodeConfigs.device(config),
           keys,
           vault,
           () -> ShareVault.closed(engine),

@@ -1,6 +1,6 @@
 package io.countersign.deploy.audit.internal;
 
-import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.internal.CommonConfig;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.log.FileLogStore;
@@ -35,7 +35,7 @@ public final class LogRetention {
   private final Clock clock;
   private final Thread thread = new Thread(this::run, "log-archive");
 
-  private LogRetention(NodeConfig config, LogOwner owner, Clock clock) {
+  private LogRetention(CommonConfig config, LogOwner owner, Clock clock) {
     this.folder = config.log();
     this.retention = config.retention();
     this.owner = owner;
@@ -43,14 +43,14 @@ public final class LogRetention {
   }
 
   /** Locks a node's log, and opens it so that its files end in time to be archived. */
-  public static LogStore store(NodeConfig config) throws IOException {
+  public static LogStore store(CommonConfig config) throws IOException {
     boolean settles = config.role() == Role.DEVICE || config.role() == Role.AGENTS;
     return FileLogStore.open(
         config.log(), config.retention().dividedBy(FILES_PER_RETENTION), settles);
   }
 
   /** Starts archiving, once the node holds its log's lock. */
-  public static LogRetention start(NodeConfig config, LogOwner owner, Clock clock) {
+  public static LogRetention start(CommonConfig config, LogOwner owner, Clock clock) {
     LogRetention started = new LogRetention(config, owner, clock);
     started.thread.setDaemon(true);
     started.thread.start();

@@ -1,8 +1,9 @@
 package io.countersign.deploy.config.internal;
 
-import io.countersign.agent.internal.TokenUri;
+import io.countersign.agent.CardException;
 import io.countersign.deploy.tls.Secrets;
 import io.countersign.protocol.engine.internal.token.TokenChoice;
+import io.countersign.protocol.engine.internal.token.TokenUri;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -30,6 +31,7 @@ public final class TokenChoices {
       environment.computeIfPresent(
           path, (name, value) -> Path.of(value).toAbsolutePath().toString());
     }
-    return new TokenChoice(TokenUri.ofKey(uri, environment), Secrets.octets(pinFile));
+    return new TokenChoice(
+        TokenUri.ofKey(uri, environment, CardException::new), Secrets.octets(pinFile));
   }
 }

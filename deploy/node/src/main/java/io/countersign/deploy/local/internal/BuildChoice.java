@@ -6,6 +6,7 @@ import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.guard.SoftwareHash;
+import io.countersign.deploy.node.internal.ThisProcess;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
@@ -147,6 +148,6 @@ public record BuildChoice(Path conf) {
   }
 
   Path trial() {
-    return conf.toAbsolutePath().resolveSibling("build.trial");
+    return ThisProcess.buildTrial(conf);
   }
 }

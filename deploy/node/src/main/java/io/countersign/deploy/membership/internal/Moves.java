@@ -2,7 +2,11 @@ package io.countersign.deploy.membership.internal;
 
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.internal.CommonConfig;
+import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.net.Network;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
@@ -18,51 +22,36 @@ public final class Moves {
    * record.
    */
   public static NodeConfig applied(NodeConfig config, Ring ring) {
-    List<Ring.Party> history = ring.history(config.node());
-    boolean split = ring.messageServerOf(config.node()).isPresent();
-    if (history.size() < 2 && split == config.isBehindMessageServer()) {
-      return config;
-    }
-    Endpoint was = config.listen();
-    Endpoint is = Endpoint.parse(history.get(history.size() - 1).address());
-    UnaryOperator<Endpoint> host =
-        at -> at.host().equals(was.host()) ? new Endpoint(is.host(), at.port()) : at;
-    Endpoint bind = host.apply(config.bind().listen());
-    return new NodeConfig(
-        config.ring(),
-        config.node(),
-        config.recordFile(),
-        config.recordPin(),
-        is,
-        config.identity(),
-        config.agreement(),
-        config.tls(),
-        config.log(),
-        part(config.part(), host, split),
-        new NodeConfig.Bind(
-            bind.port() == was.port() ? new Endpoint(bind.host(), is.port()) : bind,
-            config.bind().api().map(host)),
-        config.retention());
+    CommonConfig moved = OwnHost.moved(NodeConfigs.common(config), ring);
+    UnaryOperator<Endpoint> host = OwnHost.following(config.listen(), moved.listen());
+    return at(config, moved, host);
   }
 
-  static NodeConfig.Part part(NodeConfig.Part part, UnaryOperator<Endpoint> host, boolean split) {
-    if (part instanceof NodeConfig.DevicePart device) {
-      return new NodeConfig.DevicePart(
-          device.shares(),
-          device.passphrase(),
-          device.engine(),
-          split,
-          device.lockOut(),
-          device
-              .guard()
-              .map(
-                  guard ->
-                      new NodeConfig.GuardPart(
-                          host.apply(guard.listen()),
-                          guard.folder(),
-                          guard.threats(),
-                          guard.webhook())));
-    }
+  /** Returns the configuration with which a node runs, and announces its host to this process. */
+  public static NodeConfig settle(Path conf, NodeConfig stored, Ring ring) {
+    NodeConfig config = bound(new OwnHost(new Network()), conf, applied(stored, ring));
+    OwnHost.announce(NodeConfigs.common(config), ring);
+    return config;
+  }
+
+  /** Returns the configuration with the addresses to bind: see {@link OwnHost#binding}. */
+  public static NodeConfig bound(OwnHost host, Path conf, NodeConfig config) {
+    UnaryOperator<Endpoint> own = host.binding(conf, config.listen());
+    CommonConfig common = NodeConfigs.common(config).bound(own);
+    return config.part() instanceof NodeConfig.CoordinatorPart coordinator
+        ? NodeConfigs.of(
+            common, coordinator, config.bind().api().map(host.binding(conf, coordinator.api())))
+        : at(config, common, own);
+  }
+
+  private static NodeConfig at(
+      NodeConfig config, CommonConfig common, UnaryOperator<Endpoint> host) {
+    return config.part() instanceof NodeConfig.DevicePart
+        ? NodeConfigs.of(NodeConfigs.device(config).at(common, host))
+        : NodeConfigs.of(common, part(config.part(), host), config.bind().api().map(host));
+  }
+
+  private static NodeConfig.Part part(NodeConfig.Part part, UnaryOperator<Endpoint> host) {
     if (part instanceof NodeConfig.CoordinatorPart coordinator) {
       return new NodeConfig.CoordinatorPart(
           host.apply(coordinator.api()),

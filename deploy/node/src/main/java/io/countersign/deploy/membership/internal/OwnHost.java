@@ -1,7 +1,8 @@
 package io.countersign.deploy.membership.internal;
 
 import io.countersign.deploy.config.Endpoint;
-import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.internal.CommonConfig;
+import io.countersign.deploy.config.internal.DeviceConfig;
 import io.countersign.deploy.config.internal.Hocon;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -11,7 +12,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
@@ -25,22 +25,50 @@ public record OwnHost(Network network) {
 
   private static final Pattern MEANT_AS_IS = Pattern.compile("(?i)(.*\\.)?localhost|[0-9.]+|.*:.*");
 
-  /** Returns the configuration with which a node runs, and tells {@link HostRoutes} its host. */
-  public static NodeConfig settle(Path conf, NodeConfig stored, Ring ring) {
-    NodeConfig config = new OwnHost(new Network()).applied(conf, Moves.applied(stored, ring));
-    HostRoutes.SYSTEM.own(config.listen().host(), () -> neighbours(config, ring));
+  /** Returns the configuration with which a device runs, and tells {@link HostRoutes} its host. */
+  public static DeviceConfig settle(Path conf, DeviceConfig stored, Ring ring) {
+    CommonConfig moved = moved(stored.common(), ring);
+    UnaryOperator<Endpoint> own = new OwnHost(new Network()).binding(conf, moved.listen());
+    DeviceConfig config =
+        stored
+            .at(moved, following(stored.common().listen(), moved.listen()))
+            .at(moved.bound(own), own);
+    announce(config.common(), ring);
     return config;
   }
 
+  /** Returns a node's settings with its address and message server as of the current record. */
+  static CommonConfig moved(CommonConfig config, Ring ring) {
+    List<Ring.Party> history = ring.history(config.node());
+    boolean split = ring.messageServerOf(config.node()).isPresent();
+    if (history.size() < 2 && split == config.isBehindMessageServer()) {
+      return config;
+    }
+    Endpoint was = config.listen();
+    Endpoint is = Endpoint.parse(history.get(history.size() - 1).address());
+    Endpoint bind = following(was, is).apply(config.bind());
+    return config.at(
+        is, bind.port() == was.port() ? new Endpoint(bind.host(), is.port()) : bind, split);
+  }
+
+  /** Maps addresses on the host that a node has left to its present host. */
+  static UnaryOperator<Endpoint> following(Endpoint was, Endpoint is) {
+    return at -> at.host().equals(was.host()) ? new Endpoint(is.host(), at.port()) : at;
+  }
+
+  static void announce(CommonConfig config, Ring ring) {
+    HostRoutes.SYSTEM.own(config.listen().host(), () -> neighbours(config, ring));
+  }
+
   /** Returns the TCP ports of the other nodes that are known by this node's host. */
-  private static List<Integer> neighbours(NodeConfig config, Ring ring) {
+  private static List<Integer> neighbours(CommonConfig config, Ring ring) {
     return ring.parties().stream()
         .filter(
             party -> !party.revoked() && (ring.isInCluster(party) || party.role() == Role.DEVICE))
         .map(party -> Endpoint.parse(party.address()))
         .filter(at -> at.host().equals(config.listen().host()))
         .map(Endpoint::port)
-        .filter(port -> port != config.listen().port() && port != config.bind().listen().port())
+        .filter(port -> port != config.listen().port() && port != config.bind().port())
         .toList();
   }
 
@@ -64,37 +92,13 @@ public record OwnHost(Network network) {
   }
 
   /**
-   * Returns the configuration with the addresses to bind. It is unchanged if {@code node.conf} has
+   * Maps addresses on a known host to those to bind. They are unchanged if {@code node.conf} has
    * {@code bind}.
    */
-  public NodeConfig applied(Path conf, NodeConfig config) {
+  UnaryOperator<Endpoint> binding(Path conf, Endpoint known) {
     if (Hocon.parse(conf, reportedBefore -> {}).hasPath("bind")) {
-      return config;
+      return UnaryOperator.identity();
     }
-    UnaryOperator<Endpoint> own = binding(config.listen());
-    NodeConfig.Part part = config.part();
-    Optional<Endpoint> api = config.bind().api();
-    if (part instanceof NodeConfig.CoordinatorPart coordinator) {
-      api = api.map(binding(coordinator.api()));
-    } else {
-      part = Moves.part(part, own, config.isBehindMessageServer());
-    }
-    return new NodeConfig(
-        config.ring(),
-        config.node(),
-        config.recordFile(),
-        config.recordPin(),
-        config.listen(),
-        config.identity(),
-        config.agreement(),
-        config.tls(),
-        config.log(),
-        part,
-        new NodeConfig.Bind(own.apply(config.bind().listen()), api),
-        config.retention());
-  }
-
-  private UnaryOperator<Endpoint> binding(Endpoint known) {
     return at -> at.host().equals(known.host()) ? new Endpoint(bound(at.host()), at.port()) : at;
   }
 }

@@ -1,4 +1,4 @@
-package io.countersign.deploy.local.internal;
+package io.countersign.deploy.node.internal;
 
 import java.util.HashMap;
 import java.util.Iterator;
@@ -7,7 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The arguments of {@code node run --conf FILE [--parent PID]}, parsed without the {@link Tools}.
+ * The arguments of {@code node run --conf FILE [--parent PID]}, parsed without the command line's
+ * libraries.
  *
  * @param parent id of a process whose exit halts the node, or 0 for none
  */

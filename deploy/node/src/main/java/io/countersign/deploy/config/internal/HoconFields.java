@@ -1,10 +1,10 @@
-package io.countersign.deploy.config;
+package io.countersign.deploy.config.internal;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueType;
-import io.countersign.deploy.config.internal.Section;
+import io.countersign.deploy.config.Endpoint;
 import io.countersign.protocol.evidence.Name;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -22,16 +22,16 @@ import java.util.Set;
  * reports the rest as unknown. An invalid value is recorded as a problem and replaced by a
  * placeholder, so that reading continues.
  */
-final class HoconFields implements Section {
+public final class HoconFields implements Section {
   private static final Path NOWHERE = Path.of("/nowhere");
 
   private final Config config;
   private final String prefix;
   private final Path base;
-  private final Problems problems;
+  private final ProblemList problems;
   private final Set<String> asked = new HashSet<>();
 
-  HoconFields(Config config, String prefix, Path base, Problems problems) {
+  public HoconFields(Config config, String prefix, Path base, ProblemList problems) {
     this.config = config;
     this.prefix = prefix;
     this.base = base;
@@ -44,7 +44,7 @@ final class HoconFields implements Section {
   }
 
   /** Returns a reader to use in place of this one, with values for the keys that are absent. */
-  HoconFields withDefaults(Map<String, ?> defaults) {
+  public HoconFields withDefaults(Map<String, ?> defaults) {
     HoconFields fields =
         new HoconFields(
             config.withFallback(ConfigFactory.parseMap(defaults)), prefix, base, problems);
@@ -53,17 +53,17 @@ final class HoconFields implements Section {
   }
 
   /** Returns the reader of an object that the file implies. */
-  HoconFields another(Map<String, ?> values) {
+  public HoconFields another(Map<String, ?> values) {
     return new HoconFields(ConfigFactory.parseMap(values), prefix, base, problems);
   }
 
   /** Returns a value of any type, without checking it or counting it as read. */
-  Optional<Object> peek(String key) {
+  public Optional<Object> peek(String key) {
     return has(key) ? Optional.of(config.getAnyRef(key)) : Optional.empty();
   }
 
   /** Returns true if the key holds a list with an object in it. */
-  boolean hasObjects(String key) {
+  public boolean hasObjects(String key) {
     return has(key)
         && config.getValue(key).valueType() == ConfigValueType.LIST
         && config.getList(key).stream().anyMatch(one -> one.valueType() == ConfigValueType.OBJECT);
@@ -193,7 +193,7 @@ final class HoconFields implements Section {
   }
 
   /** Reads a {@code "host:port"} address. Returns the empty string if it is invalid. */
-  String address(String key) {
+  public String address(String key) {
     String text = text(key);
     if (text.equals("?")) {
       return "";
@@ -241,7 +241,7 @@ final class HoconFields implements Section {
   }
 
   /** Reads one object, or a non-empty list of objects. */
-  List<HoconFields> oneOrMore(String key) {
+  public List<HoconFields> oneOrMore(String key) {
     if (!config.hasPath(key) || config.getValue(key).valueType() != ConfigValueType.LIST) {
       return List.of(object(key));
     }
@@ -269,10 +269,15 @@ final class HoconFields implements Section {
   }
 
   /** Returns inner objects unread, for another module to read. */
-  ServiceBlocks blocks(List<String> keys) {
+  public Map<String, Config> blocks(List<String> keys) {
     Map<String, Config> blocks = new HashMap<>();
     keys.stream().filter(this::has).forEach(key -> blocks.put(key, object(key).config));
-    return new ServiceBlocks(Map.copyOf(blocks), base);
+    return Map.copyOf(blocks);
+  }
+
+  /** Returns the directory against which paths are resolved. */
+  public Path base() {
+    return base;
   }
 
   /** Reports the keys that were never read. */

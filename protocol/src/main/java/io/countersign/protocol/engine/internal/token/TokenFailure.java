@@ -1,13 +1,22 @@
-package io.countersign.agent.internal;
+package io.countersign.protocol.engine.internal.token;
 
-import io.countersign.agent.CardException;
 import io.countersign.protocol.engine.internal.Cryptoki;
 import io.countersign.protocol.internal.text.Printable;
 import java.util.stream.Stream;
 import javax.security.auth.login.LoginException;
+import org.jspecify.annotations.Nullable;
 
 /** Turns a token's return code into the cause and the next step. */
-final class TokenFailure {
+public final class TokenFailure {
+  /** Creates the exception by which a caller reports failures of its token. */
+  public interface Factory<E extends RuntimeException> {
+    E of(String message, @Nullable Throwable cause);
+
+    default E of(String message) {
+      return of(message, null);
+    }
+  }
+
   private TokenFailure() {}
 
   /**
@@ -15,7 +24,8 @@ final class TokenFailure {
    *
    * @param token the token's state after the failure
    */
-  static CardException of(Cryptoki.Token token, Throwable failure) {
+  public static <E extends RuntimeException> E of(
+      Cryptoki.Token token, Throwable failure, Factory<E> errors) {
     Throwable root = failure;
     boolean atLogin = false;
     while (root.getCause() != null) {
@@ -26,7 +36,7 @@ final class TokenFailure {
     if (atLogin && code.matches(".*CKR_(ARGUMENTS_BAD|DATA_LEN_RANGE).*")) {
       code = "CKR_PIN_LEN_RANGE";
     }
-    return new CardException(
+    return errors.of(
         "token '" + Printable.of(token.label()) + "' " + explain(token, code), failure);
   }
 

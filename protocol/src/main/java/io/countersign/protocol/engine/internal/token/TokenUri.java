@@ -1,8 +1,6 @@
-package io.countersign.agent.internal;
+package io.countersign.protocol.engine.internal.token;
 
-import io.countersign.agent.CardException;
 import io.countersign.protocol.engine.internal.Cryptoki;
-import io.countersign.protocol.engine.internal.token.Token;
 import io.countersign.protocol.internal.text.Printable;
 import java.io.File;
 import java.net.URLDecoder;
@@ -23,8 +21,9 @@ import java.util.stream.Collectors;
  * A PKCS#11 URI (RFC 7512). An unknown attribute is refused, because ignoring it could select
  * another token. No message quotes the URI, which may hold a PIN by mistake.
  */
-public record TokenUri(Path library, Map<String, String> attributes) {
-  static final String MODULE_VARIABLE = "COUNTERSIGN_PKCS11_MODULE";
+public record TokenUri(
+    Path library, Map<String, String> attributes, TokenFailure.Factory<?> errors) {
+  public static final String MODULE_VARIABLE = "COUNTERSIGN_PKCS11_MODULE";
 
   private static final String SCHEME = "pkcs11:";
   private static final List<String> KNOWN =
@@ -33,7 +32,7 @@ public record TokenUri(Path library, Map<String, String> attributes) {
   /** Excludes what SunPKCS11's configuration would interpret inside quotation marks. */
   private static final Pattern PLAIN_PATH = Pattern.compile("[^\"\\\\$\\p{Cc}]+");
 
-  static boolean isOne(String text) {
+  public static boolean isOne(String text) {
     return text.regionMatches(true, 0, SCHEME, 0, SCHEME.length());
   }
 
@@ -42,47 +41,49 @@ public record TokenUri(Path library, Map<String, String> attributes) {
    *
    * @param defaultModule the module for a URI without {@code module-path}; may be empty
    */
-  static TokenUri parse(String text, String defaultModule) {
+  public static TokenUri parse(String text, String defaultModule, TokenFailure.Factory<?> errors) {
     Map<String, String> attributes = new HashMap<>();
     for (String part : text.substring(SCHEME.length()).split("[;?&]", -1)) {
       if (!part.isEmpty()) {
-        add(attributes, part.split("=", 2));
+        add(attributes, part.split("=", 2), errors);
       }
     }
     String module =
         attributes.getOrDefault("module-path", defaultModule).replace(File.separatorChar, '/');
     if (module.isEmpty()) {
-      throw new CardException(
+      throw errors.of(
           "name the token's PKCS#11 library: add ?module-path=FILE to the URI, or set $"
               + MODULE_VARIABLE);
     }
     if (!PLAIN_PATH.matcher(module).matches() || !new File(module).isAbsolute()) {
-      throw new CardException(
+      throw errors.of(
           "the PKCS#11 library needs an absolute path without \", \\, $ or control characters");
     }
-    return new TokenUri(Path.of(module), Map.copyOf(attributes));
+    return new TokenUri(Path.of(module), Map.copyOf(attributes), errors);
   }
 
   /** Parses the URI of a key that protects a node's secrets. */
-  public static Token ofKey(String text, Map<String, String> environment) {
+  public static Token ofKey(
+      String text, Map<String, String> environment, TokenFailure.Factory<?> errors) {
     if (!isOne(text)) {
-      throw new CardException("a token needs a URI such as pkcs11:token=LABEL?module-path=FILE");
+      throw errors.of("a token needs a URI such as pkcs11:token=LABEL?module-path=FILE");
     }
-    TokenUri uri = parse(text, System.getenv().getOrDefault(MODULE_VARIABLE, ""));
+    TokenUri uri = parse(text, System.getenv().getOrDefault(MODULE_VARIABLE, ""), errors);
     Map<String, String> selector = new HashMap<>(uri.attributes);
     selector.keySet().removeAll(List.of("object", "module-path"));
     return new Token(uri.modulePath(), selector, uri.object(), environment);
   }
 
-  private static void add(Map<String, String> attributes, String[] pair) {
+  private static void add(
+      Map<String, String> attributes, String[] pair, TokenFailure.Factory<?> errors) {
     String name = pair[0].toLowerCase(Locale.ROOT);
     if (name.startsWith("pin-")) {
-      throw new CardException(
+      throw errors.of(
           "a PKCS#11 URI must not give the PIN: remove pin-value or pin-source. The command's"
               + " --help says how to give the PIN");
     }
     if (pair.length < 2 || !KNOWN.contains(name)) {
-      throw new CardException(
+      throw errors.of(
           "the PKCS#11 URI has '%s': use only NAME=VALUE with %s"
               .formatted(Printable.of(name), String.join(", ", KNOWN)));
     }
@@ -90,20 +91,20 @@ public record TokenUri(Path library, Map<String, String> attributes) {
     try {
       value = URLDecoder.decode(pair[1].replace("+", "%2B"), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      throw new CardException(name + " in the PKCS#11 URI has a stray %: write it as %25", e);
+      throw errors.of(name + " in the PKCS#11 URI has a stray %: write it as %25", e);
     }
     if (attributes.put(name, value) != null) {
-      throw new CardException("the PKCS#11 URI has " + name + " twice: remove one");
+      throw errors.of("the PKCS#11 URI has " + name + " twice: remove one");
     }
   }
 
   /** Returns the library's path with forward slashes, also on Windows. */
-  String modulePath() {
+  public String modulePath() {
     return library.toString().replace(File.separatorChar, '/');
   }
 
   /** Returns this URI with its library and the token's serial number, so that it stands alone. */
-  String pinnedTo(Cryptoki.Token token) {
+  public String pinnedTo(Cryptoki.Token token) {
     Map<String, String> path = new TreeMap<>(attributes);
     path.remove("module-path");
     path.put("serial", token.serial());
@@ -119,24 +120,24 @@ public record TokenUri(Path library, Map<String, String> attributes) {
   }
 
   /** Returns the label of the signature key, which is the approver's name, or empty. */
-  String object() {
+  public String object() {
     return attributes.getOrDefault("object", "");
   }
 
   /** Returns the only token of the library that matches. */
-  Cryptoki.Token token() {
+  public Cryptoki.Token token() {
     return select(present());
   }
 
   /** Returns all tokens of the library. */
-  List<Cryptoki.Token> present() {
+  public List<Cryptoki.Token> present() {
     if (!Files.isRegularFile(library)) {
-      throw new CardException("PKCS#11 library " + library + " is missing: check the path");
+      throw errors.of("PKCS#11 library " + library + " is missing: check the path");
     }
     try {
       return Cryptoki.of(library).tokens();
     } catch (ProviderException e) {
-      throw new CardException(
+      throw errors.of(
           "PKCS#11 library %s does not work (%s): check its path and configuration"
               .formatted(library, e.getMessage()),
           e);
@@ -144,14 +145,14 @@ public record TokenUri(Path library, Map<String, String> attributes) {
   }
 
   /** Returns the only token that matches. */
-  Cryptoki.Token select(List<Cryptoki.Token> present) {
+  public Cryptoki.Token select(List<Cryptoki.Token> present) {
     List<Cryptoki.Token> matching = present.stream().filter(this::matches).toList();
     if (matching.size() > 1) {
-      throw new CardException(
+      throw errors.of(
           "several tokens match the URI; add token= or serial= to choose from: " + list(matching));
     }
     if (matching.isEmpty()) {
-      throw new CardException(
+      throw errors.of(
           present.isEmpty()
               ? library + " finds no initialized token: insert the card, or initialize it"
               : "no token matches the URI: insert the card, or choose from: " + list(present));
@@ -159,7 +160,7 @@ public record TokenUri(Path library, Map<String, String> attributes) {
     return matching.get(0);
   }
 
-  boolean matches(Cryptoki.Token token) {
+  public boolean matches(Cryptoki.Token token) {
     return token.matches(attributes);
   }
 

@@ -1,26 +1,27 @@
-package io.countersign.agent.internal;
+package io.countersign.protocol.internal.node;
 
-import io.countersign.agent.CardException;
 import io.countersign.protocol.engine.Passphrase;
 import io.countersign.protocol.engine.internal.Cryptoki;
+import io.countersign.protocol.engine.internal.token.TokenFailure;
+import io.countersign.protocol.engine.internal.token.TokenUri;
 import java.security.ProviderException;
 import java.util.function.BiFunction;
 
 /**
- * A passphrase in a private data object of a PKCS#11 token. Every method throws {@link
- * CardException} with the cause and the next step. PINs are UTF-8, and callers erase them.
+ * A passphrase in a private data object of a PKCS#11 token. Every method throws the caller's
+ * exception with the cause and the next step. PINs are UTF-8, and callers erase them.
  */
 public final class TokenSecret {
   private final TokenUri uri;
 
   /** Parses a {@code pkcs11:} URI, whose {@code object} is the data object's label. */
-  public TokenSecret(String text) {
+  public TokenSecret(String text, TokenFailure.Factory<?> errors) {
     if (!TokenUri.isOne(text)) {
-      throw new CardException("a token needs a URI such as pkcs11:token=LABEL;object=NAME");
+      throw errors.of("a token needs a URI such as pkcs11:token=LABEL;object=NAME");
     }
-    uri = TokenUri.parse(text, System.getenv().getOrDefault(TokenUri.MODULE_VARIABLE, ""));
+    uri = TokenUri.parse(text, System.getenv().getOrDefault(TokenUri.MODULE_VARIABLE, ""), errors);
     if (uri.object().isEmpty()) {
-      throw new CardException("add object=NAME to the PKCS#11 URI, to label the passphrase");
+      throw errors.of("add object=NAME to the PKCS#11 URI, to label the passphrase");
     }
   }
 
@@ -32,8 +33,11 @@ public final class TokenSecret {
                 Passphrase.filled(into -> module.readData(token, pin, uri.object(), into)));
     if (found.isEmpty()) {
       found.close();
-      throw new CardException(
-          "the token has no object '" + uri.object() + "': check the URI, or restore the device");
+      throw uri.errors()
+          .of(
+              "the token has no object '"
+                  + uri.object()
+                  + "': check the URI, or restore the device");
     }
     return found;
   }
@@ -52,13 +56,13 @@ public final class TokenSecret {
     Cryptoki.Token token = uri.token();
     if (token.isFinalTry()) {
       // A device that is restarted with a wrong PIN must not lock its token.
-      throw new CardException(
-          "one more wrong PIN locks the token: log in once with the token's own tool");
+      throw uri.errors()
+          .of("one more wrong PIN locks the token: log in once with the token's own tool");
     }
     try {
       return action.apply(Cryptoki.of(uri.library()), token);
     } catch (ProviderException e) {
-      throw TokenFailure.of(token, e);
+      throw TokenFailure.of(token, e, uri.errors());
     }
   }
 }

@@ -1,17 +1,18 @@
-package io.countersign.deploy.config;
+package io.countersign.deploy.config.internal;
 
+import io.countersign.deploy.config.Endpoint;
 import java.util.Optional;
 
 /**
  * The reader of {@code bind} in a {@code node.conf}: the local addresses of a node that others
  * reach through NAT, a port mapping or a load balancer.
  */
-final class BindReader {
+public final class BindReader {
   private final Optional<HoconFields> bind;
   private final Optional<String> host;
-  private final Problems problems;
+  private final ProblemList problems;
 
-  BindReader(HoconFields node, Problems problems) {
+  public BindReader(HoconFields node, ProblemList problems) {
     this.bind = node.has("bind") ? Optional.of(node.object("bind")) : Optional.empty();
     this.host = bind.filter(fields -> fields.has("host")).map(fields -> fields.text("host"));
     this.problems = problems;
@@ -21,7 +22,7 @@ final class BindReader {
    * Returns a socket's local address: its own setting, else the common host, else the announced
    * address.
    */
-  Endpoint of(String socket, Endpoint announced) {
+  public Endpoint of(String socket, Endpoint announced) {
     String localHost = host.orElse(announced.host());
     int localPort = announced.port();
     if (bind.isPresent() && bind.get().has(socket)) {
@@ -39,7 +40,7 @@ final class BindReader {
   }
 
   /** Reports settings for sockets that this node does not have. */
-  void close() {
+  public void close() {
     bind.ifPresent(HoconFields::close);
   }
 }

@@ -1,6 +1,6 @@
-package io.countersign.deploy.config;
+package io.countersign.deploy.config.internal;
 
-import io.countersign.deploy.config.NodeConfig.GuardPart;
+import io.countersign.deploy.config.Endpoint;
 import io.countersign.device.LockOutPolicy;
 import io.countersign.device.ThreatEvent;
 import io.countersign.device.ThreatRule;
@@ -14,7 +14,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** Reads the {@code guard} and {@code lock-out} blocks of a {@code node.conf}. */
-final class GuardReader {
+public final class GuardReader {
   private static final Duration LEAST = Duration.ofMillis(100);
   private static final Duration LONGEST_LIMIT = Duration.ofDays(366);
   private static final Duration LONGEST_LOCK_OUT = Duration.ofDays(7);
@@ -24,8 +24,12 @@ final class GuardReader {
 
   private GuardReader() {}
 
-  static LockOutPolicy lockOut(HoconFields fields, Problems problems) {
+  public static LockOutPolicy lockOut(HoconFields part, ProblemList problems) {
     LockOutPolicy usual = LockOutPolicy.DEFAULT;
+    if (!part.has("lock-out")) {
+      return usual;
+    }
+    HoconFields fields = part.object("lock-out");
     int failures = fields.has("failures") ? fields.number("failures") : usual.failures();
     Duration within = fields.duration("within", usual.within(), LEAST, LONGEST_LOCK_OUT);
     Duration first = fields.duration("first", usual.first(), LEAST, LONGEST_LOCK_OUT);
@@ -39,7 +43,7 @@ final class GuardReader {
     }
   }
 
-  static GuardPart guard(HoconFields fields, Problems problems) {
+  static DeviceConfig.Guard guard(HoconFields fields, BindReader local, ProblemList problems) {
     Endpoint listen = fields.endpoint("listen");
     Path folder = fields.path("folder");
     List<ThreatRule> threats =
@@ -51,16 +55,16 @@ final class GuardReader {
     Optional<URI> webhook =
         fields.has("alarms") ? webhook(fields.object("alarms"), problems) : Optional.empty();
     fields.close();
-    return new GuardPart(listen, folder, threats, webhook);
+    return new DeviceConfig.Guard(local.of("guard", listen), folder, threats, webhook);
   }
 
-  private static Optional<URI> webhook(HoconFields fields, Problems problems) {
+  private static Optional<URI> webhook(HoconFields fields, ProblemList problems) {
     String text = fields.text("webhook");
     fields.close();
     return webhookUrl("device.guard.alarms.webhook", text, problems);
   }
 
-  static Optional<URI> webhookUrl(String setting, String text, Problems problems) {
+  public static Optional<URI> webhookUrl(String setting, String text, ProblemList problems) {
     try {
       URI hook = new URI(text);
       boolean http = "http".equals(hook.getScheme()) || "https".equals(hook.getScheme());
@@ -74,7 +78,7 @@ final class GuardReader {
     return Optional.empty();
   }
 
-  private static Optional<ThreatRule> threat(HoconFields fields, Problems problems) {
+  private static Optional<ThreatRule> threat(HoconFields fields, ProblemList problems) {
     String event = fields.text("event");
     int count = fields.number("count");
     Duration within =

@@ -1,0 +1,116 @@
+package io.countersign.deploy.node.internal;
+
+import io.countersign.deploy.node.NodeExit;
+import io.countersign.protocol.engine.internal.NativeFolder;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** The start and end of a Java process, which the command's main class and the device's share. */
+public final class ThisProcess {
+  private static final int PARENT_GONE = 75;
+  private static final String COMMON_POOL = "java.util.concurrent.ForkJoinPool.common.parallelism";
+  private static final int EXIT_LOCAL = 1;
+  private static final int EXIT_INTEGRITY = 6;
+
+  private ThisProcess() {}
+
+  /** Sets Java's defaults. A main method calls this first. */
+  public static void prepare() {
+    // Otherwise the user's locale would choose the digits, letter case and calendar of what is
+    // stored and printed, in libraries too.
+    Locale.setDefault(Locale.ROOT);
+    useCommonPool();
+    // Java 17 keeps idle connections for 20 minutes, long after a firewall may have forgotten them.
+    System.getProperties().putIfAbsent("jdk.httpclient.keepalive.timeout", "15");
+  }
+
+  /** Makes a failure of this thread end the process, which Akka's threads would keep alive. */
+  public static void exitOnFailure(Predicate<Throwable> isExplained) {
+    Thread.currentThread()
+        .setUncaughtExceptionHandler((thread, fault) -> System.exit(report(fault, isExplained)));
+  }
+
+  /**
+   * Runs a node until it stops, and returns the exit code for its supervisor.
+   *
+   * @param parent id of a process whose exit halts this one, or 0 for none
+   */
+  public static int runNode(Path conf, long parent, IntSupplier node) {
+    if (parent > 0) {
+      CompletableFuture<Void> unused =
+          ProcessHandle.of(parent)
+              .map(ProcessHandle::onExit)
+              .orElse(CompletableFuture.completedFuture(null))
+              .thenRun(() -> Runtime.getRuntime().halt(PARENT_GONE));
+    }
+    NativeFolder.choose(conf.toAbsolutePath().resolveSibling(""));
+    // A systemd unit writes only in its subdirectories.
+    NativeFolder.choose(conf.toAbsolutePath().resolveSibling("run"));
+    int exit = node.getAsInt();
+    // A systemd unit that has given up could not start the former build.
+    boolean mayBeTheBuild =
+        Stream.of(NodeExit.CONFIG, NodeExit.INTEGRITY, NodeExit.PERMISSIONS)
+            .anyMatch(one -> one.code() == exit);
+    return mayBeTheBuild && Files.exists(buildTrial(conf)) ? NodeExit.FAULT.code() : exit;
+  }
+
+  /** Returns the file that exists until a node has come up on a new build. */
+  public static Path buildTrial(Path conf) {
+    return conf.toAbsolutePath().resolveSibling("build.trial");
+  }
+
+  /**
+   * Prints a failure without the command line, and returns the exit code that it would give.
+   *
+   * @param isExplained selects further failures whose message says enough
+   */
+  @SuppressWarnings("SystemOut")
+  public static int report(Throwable failure, Predicate<Throwable> isExplained) {
+    StringWriter text = new StringWriter().append("countersign: ");
+    if (failure instanceof IOException || failure instanceof UncheckedIOException) {
+      text.append("input or output failed: ").append(Causes.of(failure));
+    } else if (failure instanceof EvidenceException
+        || isExplained.test(failure)
+        || failure instanceof IllegalArgumentException) {
+      text.append(Causes.of(failure));
+    } else {
+      failure.printStackTrace(new PrintWriter(text.append("internal error, please report it: ")));
+    }
+    System.err.println(text.toString().replaceAll("[\\p{C}\\p{Zl}\\p{Zp}&&[^\\n\\t]]", "?"));
+    return failure instanceof EvidenceException ? EXIT_INTEGRITY : EXIT_LOCAL;
+  }
+
+  /**
+   * Ends the threads of Java's HTTP clients, which cannot be closed before release 21. They wait in
+   * native code, and the JVM delays its exit by 300 ms for such a thread.
+   */
+  public static void endHttpClients() {
+    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+      if (thread.getName().startsWith("HttpClient-")) {
+        thread.interrupt();
+      }
+    }
+  }
+
+  /**
+   * Gives the common pool two threads on small machines. With the default of one, {@code
+   * CompletableFuture} starts a new thread for each step, which costs a coordinator a tenth of its
+   * time per signature. Java reads the property once, so this must run first.
+   */
+  private static void useCommonPool() {
+    if (System.getProperty(COMMON_POOL) == null && Runtime.getRuntime().availableProcessors() < 3) {
+      System.setProperty(COMMON_POOL, "2");
+    }
+  }
+}
