@@ -10,10 +10,10 @@ import { meter } from './progress.js';
  * @typedef {{key: string, devices: string[], threshold: number, spare: number, needed: string[]}} Margin
  * @typedef {{record: number, coordinator: string, halted: string, open: number, devices: DeviceStatus[],
  *   keys: {name: string, purpose: string, bits: number, usable: number, of: number}[]}} Status
- * @typedef {{command: string[], action: string, node: string, approvers: string, condition: string, shell?: string}} Step
+ * @typedef {{command: string[], action: string, node: string, approvers: string, condition: string, shell?: string, irreversible?: string}} Step
  * @typedef {{subject: string, state: string, text: string, cure: Step[]}} Finding
  * @typedef {{name: string, state: string, evidenceMillis: number}} Party
- * @typedef {{status: Status, nodes: NodeStatus[], margins: Margin[], findings?: Finding[], parties?: Party[], grants?: LiveGrant[]}} Overview
+ * @typedef {{status: Status, nodes: NodeStatus[], margins: Margin[], findings?: Finding[], plan?: Step[], parties?: Party[], grants?: LiveGrant[]}} Overview
  * @typedef {{id: string, requester: string, key: string, used: number, count: number, notAfter: number}} LiveGrant
  * @typedef {DeviceStatus & NodeStatus} Device
  */
@@ -30,15 +30,17 @@ const ago = (millis) => (millis < 0 ? '–' : millis < 1500 ? 'just now' : `${du
 export async function ringPage(visit) {
   const { ring } = visit.session;
   return h('div', { class: 'stack' }, pageHead('Ring', `The ring ${ring.name}, as its coordinator sees it now.`),
-    await live(visit, '', (/** @type {Overview} */ { status, nodes, margins, findings = [], parties = [], grants = [] }) => {
+    await live(visit, '', (/** @type {Overview} */ { status, nodes, margins, findings = [], plan = [], parties = [], grants = [] }) => {
       const known = new Map(parties.map((party) => [party.name, party]));
       const devices = status.devices.filter((device) => device.state !== 'revoked')
         .map((device) => ({ role: '', site: '', answerMillis: -1, heartbeatMillis: -1, ...nodes.find((node) => node.name === device.name), ...device }))
         .map((device) => ({ ...device, state: known.get(device.name)?.state ?? device.state }))
         .sort((a, b) => a.site.localeCompare(b.site));
       const up = devices.filter((device) => device.state === 'up');
+      const planned = plan.length > 0 && findings.filter(({ cure }) => cure.length > 0).length > 1;
       const stuck = margins.filter((margin) => margin.spare < 0);
       return [
+        planned && card('Plan', h('p', {}, 'Take these steps in this order. If one fails, stop and look here again.'), stepList(plan)),
         findings.map(findingNotice), grants.length > 0 && grantsCard(grants),
         h('div', { class: 'grid' }, stat('Devices up', `${up.length} of ${devices.length}`),
           stat('Keys that can sign', `${margins.length - stuck.length} of ${margins.length}`),
@@ -69,10 +71,16 @@ export async function ringPage(visit) {
 function findingNotice({ subject, state, text, cure }) {
   const word = { lost: 'Lost', 'needs-step': 'Needs a step', unknown: 'Unknown' }[state] ?? 'Advice';
   return notice(['lost', 'needs-step'].includes(state) ? 'bad' : 'warn', safeText(`${word}: ${subject}`), safeText(text),
-    cure.length > 0 && h('ol', {}, cure.map(({ command, action, node, approvers, condition, shell }) => h('li', {},
-      condition && safeText(`If ${condition}: `),
-      shell || command.length > 0 ? h('code', {}, safeText(shell ?? ['countersign', ...command].join(' '))) : safeText(action),
-      node && safeText(`, on the machine of ${node}`), approvers && safeText(`, approved by ${approvers}`)))));
+    cure.length > 0 && stepList(cure));
+}
+
+/** @param {Step[]} steps */
+function stepList(steps) {
+  return h('ol', {}, steps.map(({ command, action, node, approvers, condition, shell, irreversible }) => h('li', {},
+    condition && safeText(`If ${condition}: `),
+    shell || command.length > 0 ? h('code', {}, safeText(shell ?? ['countersign', ...command].join(' '))) : safeText(action),
+    node && safeText(`, on the machine of ${node}`), approvers && safeText(`, approved by ${approvers}`),
+    irreversible && h('strong', {}, safeText(`. This cannot be undone: ${irreversible}`)))));
 }
 
 /**

@@ -26,14 +26,14 @@ final class ApproverFindings {
     List<Finding> found = new ArrayList<>();
     parties.stream()
         .filter(party -> party.role().equals(Role.AGENTS.label()))
-        .forEach(node -> node(node).ifPresent(found::add));
+        .forEach(node -> node(node, parties).ifPresent(found::add));
     if (shares.loss(ring.swa()).isEmpty()) {
       withoutQuorum().or(this::indispensable).ifPresent(found::add);
     }
     return found;
   }
 
-  private Optional<Finding> node(PartyState node) {
+  private Optional<Finding> node(PartyState node, List<PartyState> parties) {
     String name = node.name();
     boolean away = node.is(Sign.DOWN) || node.is(Sign.HALTED);
     List<StatusView.AgentView> agents =
@@ -73,7 +73,7 @@ final class ApproverFindings {
             away || shares.stopsAny(keys) ? State.NEEDS_STEP : State.ADVICE,
             text + shares.effect(keys),
             state.equals(Sign.DOWN)
-                ? Cures.revive(ring, name)
+                ? Cures.revive(shares.safeguards(), name, parties)
                 : List.of(Cures.at(ring, name, Step.run("doctor")))));
   }
 

@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.assessment;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.node.DeviceToken;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,15 +23,24 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
   }
 
   public Assessment {
-    findings = findings.stream().sorted(Comparator.comparing(Finding::state).reversed()).toList();
+    findings =
+        CurePlan.reconciled(findings).stream()
+            .sorted(Comparator.comparing(Finding::state).reversed())
+            .toList();
   }
 
   public static Assessment of(Facts facts) {
+    return of(facts, facts.deviceTokens());
+  }
+
+  /** Like {@link #of(Facts)}, for a caller that also remembers the tokens of silent devices. */
+  public static Assessment of(Facts facts, List<DeviceToken> tokens) {
     Ring ring = facts.ring();
+    Safeguards kept = new Safeguards(ring, tokens, facts.receipts());
     // Under another record, the reports would be counted for the wrong shares.
     Optional<Facts.Reports> current =
         facts.reports().filter(reports -> reports.status().record() == ring.sequence());
-    Optional<Shares> shares = current.map(one -> new Shares(ring, one.status(), one.locks()));
+    Optional<Shares> shares = current.map(one -> new Shares(kept, one.status(), one.locks()));
     Optional<Signs> signs = facts.reports().flatMap(Facts.Reports::signs);
     List<PartyState> parties =
         new Parties(ring, facts.reports().map(Facts.Reports::status), signs.orElse(Signs.NONE))
@@ -43,12 +53,12 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
     if (shares.isPresent()) {
       List<CustodyView.Order> orders = current.orElseThrow().orders();
       findings.addAll(new KeyFindings(shares.get(), orders).find());
-      findings.addAll(new DeviceFindings(shares.get(), orders).find());
-      new BuildFindings(shares.get(), current.orElseThrow().builds()).explain(findings);
+      findings.addAll(new DeviceFindings(shares.get(), orders, parties).find());
+      new BuildFindings(shares.get(), current.orElseThrow().builds(), orders).explain(findings);
       findings.addAll(new ApproverFindings(shares.get()).find(parties));
       findings.addAll(new CardFindings(shares.get()).find());
       if (signs.isPresent()) {
-        findings.addAll(new PartyFindings(ring, parties).find());
+        findings.addAll(new PartyFindings(kept, parties).find());
       }
       new SiteFindings(ring, orders).explain(findings);
     }
@@ -66,18 +76,17 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
         .ifPresent(findings::add);
     facts
         .receipts()
-        .map(known -> RenewalFindings.of(ring, known, facts.now()))
+        .map(known -> RenewalFindings.of(ring, shares, known, facts.now()))
         .ifPresent(findings::addAll);
 
     facts
         .receipts()
         .map(known -> new StandbyFindings(ring, known, facts.now()).find())
         .ifPresent(findings::addAll);
-    shares.ifPresent(
-        known ->
-            new TokenFindings(known, signs.orElse(Signs.NONE).deviceTokens(), facts)
-                .explain(findings));
+    shares.ifPresent(known -> new TokenFindings(known, facts).explain(findings));
+    findings.addAll(ProtectionFindings.of(facts, findings));
     RefreshFindings.of(ring, facts.now()).ifPresent(findings::add);
+    shares.flatMap(RefreshFindings::exposed).ifPresent(findings::add);
     UpgradeFindings.of(ring).ifPresent(findings::add);
     findings.addAll(ExpiryFindings.ofConsoles(ring, signs.orElse(Signs.NONE), facts.now()));
     findings.addAll(ExpiryFindings.ofTokens(facts.tokens(), facts.now()));
@@ -91,14 +100,30 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
 
   /** Returns what the record alone tells while no coordinator answers. */
   public static Assessment unanswered(Ring ring) {
+    return unanswered(Safeguards.of(ring));
+  }
+
+  /** Like {@link #unanswered(Ring)}, with the tokens and receipts that this machine remembers. */
+  public static Assessment unanswered(Safeguards kept) {
+    Ring ring = kept.ring();
     Signs silent =
         new Signs(
             ring.inForce(Role.COORDINATOR).stream()
                 .map(one -> new Sign(one.name(), Sign.DOWN, -1, ""))
                 .toList());
     List<PartyState> parties = new Parties(ring, Optional.empty(), silent).all();
-    List<PartyState> down = parties.stream().filter(party -> party.is(Sign.DOWN)).toList();
-    return new Assessment(List.of(), new PartyFindings(ring, down).find(), parties);
+    List<Finding> down =
+        new PartyFindings(kept, parties)
+            .find().stream()
+                .filter(one -> one.has(FindingCause.COORDINATOR_DOWN))
+                .map(one -> one.withCure(Restoring.beforeOtherLosses(one.cure())))
+                .toList();
+    return new Assessment(List.of(), down, parties);
+  }
+
+  /** Returns the steps of all cures, in the one order in which to take them. */
+  public List<Step> plan() {
+    return CurePlan.of(findings);
   }
 
   /** Returns this assessment with findings from facts that only the caller can reach. */

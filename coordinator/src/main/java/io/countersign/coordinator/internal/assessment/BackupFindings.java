@@ -5,11 +5,12 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -49,6 +50,69 @@ final class BackupFindings {
       return List.of(); // No record could name a new copy.
     }
     return new BackupFindings(ring, shares).find();
+  }
+
+  /**
+   * Returns the steps that give devices a current backup. New backups renew themselves if the ring
+   * allows it, and cover the other nodes too, because no restore can be confirmed without a
+   * coordinator.
+   *
+   * @param others the findings so far, whose cures cover the backups that are listed
+   */
+  static List<Step> saving(Shares shares, List<String> devices, List<Finding> others) {
+    Ring ring = shares.ring();
+    List<Step> steps = new ArrayList<>();
+    List<String> listed =
+        devices.stream().filter(one -> !ring.policy().custody().copiesOf(one).isEmpty()).toList();
+    boolean single = !listed.stream().allMatch(shares.safeguards()::renews);
+    if (!listed.isEmpty()) {
+      others.stream()
+          .filter(
+              one ->
+                  one.has(FindingCause.BACKUP_DUE)
+                      || RenewalFindings.isOfStore(one)
+                      || (single
+                          && (one.has(FindingCause.BACKUP_UNCONFIRMED)
+                              || one.has(FindingCause.STANDBY_STALE))))
+          .flatMap(one -> one.cure().stream())
+          .filter(
+              step ->
+                  single
+                      || step.stage() != Stage.OTHER
+                      || listed.stream().anyMatch(one -> shares.safeguards().backup(one).isEmpty()))
+          .distinct()
+          .sorted(Comparator.comparing(Step::stage))
+          .forEach(steps::add);
+    }
+    if (listed.size() < devices.size()) {
+      new BackupFindings(ring, Optional.of(shares))
+          .firstBackups().stream().filter(step -> !steps.contains(step)).forEachOrdered(steps::add);
+    }
+    return steps.isEmpty() ? List.of(Cures.REVIEW) : steps;
+  }
+
+  private List<Step> firstBackups() {
+    List<Ring.Party> nodes =
+        ring.parties().stream()
+            .filter(
+                one ->
+                    !one.revoked()
+                        && one.role() != Role.REQUESTER
+                        && ring.policy().custody().copiesOf(one.name()).isEmpty())
+            .toList();
+    boolean renews = Feature.RENEWING_BACKUPS.in(ring.formatVersion());
+    List<String> options = new ArrayList<>(List.of("--custodians", "NAMES", "--need", "2"));
+    if (renews) {
+      options.add(RENEW);
+    }
+    renewals.put(
+        options,
+        nodes.stream().map(Ring.Party::name).collect(Collectors.toCollection(LinkedHashSet::new)));
+    List<Step> steps = cure();
+    if (renews) {
+      steps.addAll(RenewalFindings.atEachHost(ring, nodes, RenewalFindings.SET_UP));
+    }
+    return steps;
   }
 
   /** Finds the copies that need no renewal, and may have no file. */
@@ -105,6 +169,7 @@ final class BackupFindings {
     // These get new shares or a successor first.
     Set<String> later = new HashSet<>(ring.policy().custody().leaving());
     shares.map(DeviceFindings::broken).ifPresent(later::addAll);
+    shares.map(known -> known.safeguards().failing()).ifPresent(later::addAll);
     for (CopyState copy : CopyState.best(ring)) {
       if (!later.contains(copy.party())
           && !copy.whole()
@@ -150,19 +215,8 @@ final class BackupFindings {
 
   /** Returns the steps that bring the parties' locks up to date, since a copy keeps its lock. */
   private List<Step> unlocking(List<String> parties) {
-    List<Step> steps = new ArrayList<>();
-    shares.ifPresent(
-        known -> {
-          for (Ring.KeySet key : known.living()) {
-            List<String> earlier = KeyFindings.withEarlierCards(known, key);
-            if (!Collections.disjoint(earlier, parties)) {
-              UnlockCure.of(known, key, earlier).stream()
-                  .filter(step -> !steps.contains(step))
-                  .forEachOrdered(steps::add);
-            }
-          }
-        });
-    return steps;
+    return new ArrayList<>(
+        shares.map(known -> UnlockCure.ofEarlierCards(known, parties)).orElse(List.of()));
   }
 
   private List<Step> cure() {

@@ -1,11 +1,11 @@
 package io.countersign.coordinator.internal.assessment;
 
+import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.protocol.evidence.Ring;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /**
  * Reports for {@code status} the devices that stay disarmed (unable to sign) because they run
@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  *
  * @param builds the start of the software hash that each node reports
  */
-record BuildFindings(Shares shares, Map<String, String> builds) {
+record BuildFindings(Shares shares, Map<String, String> builds, List<CustodyView.Order> orders) {
   /**
    * Replaces the findings that only say that such a device is disarmed with one that names its
    * build.
@@ -37,7 +37,7 @@ record BuildFindings(Shares shares, Map<String, String> builds) {
               && !device.state().equals(Sign.DOWN)
               && !build(name).isEmpty()
               && armed.stream().map(this::build).noneMatch(build(name)::equals);
-      if (differs && findings.removeIf(one -> isSymptom(one, name))) {
+      if (differs && findings.removeIf(one -> isSymptom(one, device))) {
         findings.add(finding(name, armed.get(0)));
       }
     }
@@ -47,12 +47,17 @@ record BuildFindings(Shares shares, Map<String, String> builds) {
     return builds.getOrDefault(node, "");
   }
 
-  private boolean isSymptom(Finding finding, String device) {
+  private boolean isSymptom(Finding finding, StatusView.DeviceView device) {
     if (finding.has(FindingCause.DEVICE_DISARMED)) {
-      return finding.subject().equals("device " + device);
+      return finding.subject().equals("device " + device.name());
     }
     return (finding.has(FindingCause.RESHARING) || finding.has(FindingCause.RESHARING_BLOCKED))
-        && finding.text().matches(".*(?<![\\w-])" + Pattern.quote(device) + " is disarmed.*");
+        && device.keys().isEmpty()
+        && orders.stream()
+            .filter(order -> KeyFindings.subject(order).equals(finding.subject()))
+            .flatMap(order -> order.waitingFor().stream())
+            .anyMatch(
+                wait -> wait.device().equals(device.name()) && wait.reason().equals("refused"));
   }
 
   private Finding finding(String device, String model) {

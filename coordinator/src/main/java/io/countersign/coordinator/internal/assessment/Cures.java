@@ -1,18 +1,24 @@
 package io.countersign.coordinator.internal.assessment;
 
-import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.record.RingSites;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Steps that several findings share. */
 public final class Cures {
   static final String IF_LOST = "its directory is lost";
+
+  /** Ends a cure whose further steps depend on the whole ring. */
+  public static final Step REVIEW = Step.run("status").at("administrator").in(Stage.REVIEW);
+
+  static final String OUTDATES = "the key's earlier shares and backups no longer count";
 
   private Cures() {}
 
@@ -70,35 +76,66 @@ public final class Cures {
         : Step.system("systemctl", "stop", "countersign@" + node).at(node);
   }
 
+  /** Like {@link #stop(Ring, String)}, with a warning if the node's token fails. */
+  static Step stop(Safeguards kept, String node) {
+    Step stop = stop(kept.ring(), node);
+    return kept.failing().contains(node) && !kept.ring().keysOf(node).isEmpty()
+        ? stop.forGood("its open shares are gone, so go on only if every step before has succeeded")
+        : stop;
+  }
+
+  static Step refresh(Collection<String> keys, String... options) {
+    return run("key refresh", keys, options).administered().in(Stage.REFRESH).forGood(OUTDATES);
+  }
+
   /** Only its own machine can tell why a node ends, as after it was put back from an old copy. */
   static Step examine(Ring ring, String node) {
-    return at(ring, node, Step.run("doctor")).onlyIf("it does not stay up");
+    return at(ring, node, Step.run("doctor")).onlyIf("it does not stay up").in(Stage.REPAIR);
   }
 
   /** Returns the steps for a node, other than a device, that does not answer. */
-  static List<Step> revive(Ring ring, String node) {
+  static List<Step> revive(Safeguards kept, String node, List<PartyState> parties) {
+    Ring ring = kept.ring();
     List<Step> steps = new ArrayList<>(List.of(start(ring, node), examine(ring, node)));
-    boolean saved =
-        ring.policy().custody().copiesOf(node).stream()
-            .anyMatch(
-                copy -> copy.kind().equals(Custody.Copy.BACKUP) || RenewingBackups.renews(copy));
-    if (saved) {
-      String condition = IF_LOST + ", and a copy of it exists";
-      steps.add(
-          at(ring, node, Step.run("backup", "restore", "FILE", "--card", "CARD", "--card", "CARD"))
-              .approvedBy("the custodians of the backup of " + node)
-              .onlyIf(condition));
-      steps.add(start(ring, node).onlyIf(condition));
-    }
-    renew(ring, node)
-        .forEach(
-            step ->
-                steps.add(step.onlyIf(saved ? IF_LOST + ", and no copy of it exists" : IF_LOST)));
+    steps.addAll(
+        ifLost(
+            kept.backup(node).isPresent()
+                ? new Restoring(kept).afterLoss(node, mayBeLost(kept, parties))
+                : List.of(),
+            renew(kept, node)));
     return steps;
   }
 
-  private static List<Step> renew(Ring ring, String node) {
-    List<Step> rebuilding = Rebuilding.steps(ring, node);
+  /** Returns the test for the nodes that are not known to run. */
+  static Predicate<String> mayBeLost(Safeguards kept, List<PartyState> parties) {
+    Set<String> silent =
+        parties.stream()
+            .filter(one -> one.is(Sign.DOWN) || one.is(Sign.UNKNOWN))
+            .map(PartyState::name)
+            .collect(Collectors.toSet());
+    return node ->
+        silent.contains(node)
+            || (RingSites.isUnused(kept.ring(), node)
+                && silent.contains(Rebuilding.neighbours(kept.ring(), node).get(0)));
+  }
+
+  /** Returns the steps for a lost directory: a restore if there is one, and the second choice. */
+  static List<Step> ifLost(List<Step> restore, List<Step> otherwise) {
+    return Stream.concat(
+            restore.stream().map(step -> step.given("a copy of it exists")),
+            otherwise.stream()
+                .map(
+                    step ->
+                        restore.isEmpty()
+                            ? step
+                            : step.given("no copy of it exists").in(Stage.FALLBACK)))
+        .map(step -> step.given(IF_LOST))
+        .toList();
+  }
+
+  private static List<Step> renew(Safeguards kept, String node) {
+    Ring ring = kept.ring();
+    List<Step> rebuilding = Rebuilding.steps(kept, node);
     if (!rebuilding.isEmpty()) {
       return rebuilding;
     }

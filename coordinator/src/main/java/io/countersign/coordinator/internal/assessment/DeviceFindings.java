@@ -21,8 +21,12 @@ final class DeviceFindings {
   private final Ring ring;
   private final List<CustodyView.Order> orders;
   private final List<String> broken;
+  private final Safeguards kept;
+  private final List<PartyState> parties;
 
-  DeviceFindings(Shares shares, List<CustodyView.Order> orders) {
+  DeviceFindings(Shares shares, List<CustodyView.Order> orders, List<PartyState> parties) {
+    this.kept = shares.safeguards();
+    this.parties = parties;
     this.shares = shares;
     this.ring = shares.ring();
     this.orders = orders;
@@ -89,7 +93,7 @@ final class DeviceFindings {
               FindingCause.RESTORE_UNCONFIRMED,
               name,
               "was restored, and signs only records until one lists the ticket that 'backup restore' printed",
-              Step.run("backup", "restore", "confirm", "TICKET").administered());
+              new Restoring(kept).confirm());
         }
         yield notStored(name).or(() -> closed(name, doctor)).or(() -> behind(name));
       }
@@ -126,12 +130,33 @@ final class DeviceFindings {
     ring.messageServerOf(device)
         .filter(server -> !server.revoked())
         .ifPresent(server -> cure.add(Cures.start(ring, server.name())));
-    cure.add(Cures.examine(ring, device));
+    // A device that starts without its token cannot report that, because the token protects its
+    // identity key.
+    boolean hadToken = kept.hasToken(device);
+    Step examine = Cures.examine(ring, device);
+    cure.add(
+        kept.tokens().isEmpty()
+            ? examine
+            : examine.onlyIf("it stays down, as when it waits for a token"));
+    if (hadToken) {
+      cure.add(
+          Cures.at(
+                  ring,
+                  device,
+                  Step.byHand("connect or unlock the token; the node notices by itself"))
+              .onlyIf("it waits for its token")
+              .in(Stage.REPAIR));
+    }
     // Each other device that is down has its own finding, and may yet be started.
     Replacement replacement =
         new Replacement(shares, Stream.concat(Stream.of(device), broken.stream()).toList());
     List<Ring.KeySet> doomed = dependingOn(device);
-    if (isReplaceable()) {
+    if (prefersRestore(device)) {
+      cure.addAll(
+          Cures.ifLost(restore(device), isReplaceable() ? replacement.afterLoss() : List.of()));
+    } else if (awaitsOtherRestore()) {
+      cure.add(Cures.REVIEW.onlyIf(IF_LOST + ", and the other devices are restored"));
+    } else if (isReplaceable()) {
       replacement.afterLoss().forEach(step -> cure.add(step.onlyIf(IF_LOST)));
     } else if (doomed.isEmpty() || doomed.stream().anyMatch(Shares::isAdmin)) {
       restore(device).forEach(step -> cure.add(step.onlyIf(IF_LOST)));
@@ -141,14 +166,30 @@ final class DeviceFindings {
       cure.add(
           Step.run("member", "revoke", device, "--lose-key", keys)
               .administered()
+              .in(Stage.LAST)
+              .forGood("nothing brings back key " + keys)
               .onlyIf(IF_LOST + ", and no copy of it exists"));
     }
     return new Finding(
         FindingCause.DEVICE_DOWN,
         "device " + device,
         State.NEEDS_STEP,
-        "does not answer" + effect(List.of(device)),
+        "does not answer"
+            + effect(List.of(device))
+            + (hadToken ? "; a likely cause is that it cannot start without its token" : "")
+            + (prefersRestore(device) ? kept.whereSaved(device) : ""),
         cure);
+  }
+
+  /** A restore keeps the other devices' backups valid, and brings back a site's other nodes too. */
+  private boolean prefersRestore(String device) {
+    return kept.backup(device).isPresent()
+        && (kept.renews(device) || Cures.isInstalled(ring, device) || !kept.failing().isEmpty());
+  }
+
+  /** A replacement would outdate the backup of a device whose token fails. */
+  private boolean awaitsOtherRestore() {
+    return kept.failing().stream().anyMatch(one -> kept.backup(one).isPresent());
   }
 
   private List<String> devicesDown() {
@@ -182,8 +223,9 @@ final class DeviceFindings {
 
   private static Step putBack(String device) {
     return Step.byHand(
-        "put back the newest copy of the directory of %s, because no listed backup has its shares (docs/operate/recovery.md)"
-            .formatted(device));
+            "put back the newest copy of the directory of %s, because no listed backup has its shares; without one, nothing brings them back (docs/operate/recovery.md)"
+                .formatted(device))
+        .in(Stage.RESTORE);
   }
 
   /** Below its threshold a key cannot be reshared, so only a copy gives a device its shares. */
@@ -193,17 +235,10 @@ final class DeviceFindings {
     if (copied == 0) {
       return List.of(putBack(device));
     }
-    List<String> options = new ArrayList<>(List.of("FILE", "--card", "CARD", "--card", "CARD"));
-    if (broken.contains(device)) {
-      options.add("--replace");
-    }
-    if (copied < keys.size()) {
-      options.add("--partial");
-    }
-    Step restore =
-        Cures.at(ring, device, Cures.run("backup restore", options))
-            .approvedBy("the custodians of the backup of " + device);
-    return broken.contains(device) ? List.of(Cures.stop(ring, device), restore) : List.of(restore);
+    String[] options = copied < keys.size() ? new String[] {"--partial"} : new String[0];
+    return broken.contains(device)
+        ? new Restoring(kept).inPlace(device, other -> false, options)
+        : new Restoring(kept).afterLoss(device, Cures.mayBeLost(kept, parties), options);
   }
 
   /** The device can still deal from memory, and a refresh writes new files. */
@@ -215,7 +250,7 @@ final class DeviceFindings {
             FindingCause.SHARE_NOT_STORED,
             device,
             "uses a share whose file is missing, changed or unreadable, so do not stop it",
-            Cures.run("key refresh", keys).administered());
+            Cures.refresh(keys));
   }
 
   private Optional<Finding> closed(String device, Step doctor) {
@@ -259,7 +294,7 @@ final class DeviceFindings {
             FindingCause.SHARE_BEHIND,
             device,
             "missed the last resharing of " + Wording.of("key", keys),
-            Cures.run("key refresh", keys).administered());
+            Cures.refresh(keys));
   }
 
   /** One finding for all, because a resharing that keeps any of them could stand still. */
@@ -293,7 +328,7 @@ final class DeviceFindings {
   /** An order that needs a device that is down would only stand still. */
   private List<Step> cureLostShares() {
     Replacement replacement = new Replacement(shares, broken);
-    if (isReplaceable()) {
+    if (isReplaceable() && !awaitsOtherRestore()) {
       return replacement.whileRunning();
     }
     List<Step> restores = broken.stream().flatMap(device -> restore(device).stream()).toList();
@@ -308,6 +343,9 @@ final class DeviceFindings {
         : List.of(
             Step.byHand(
                 "first bring back %s, because too few devices can deal new shares"
-                    .formatted(Wording.list(devicesDown()))));
+                    .formatted(
+                        Wording.list(
+                            Stream.concat(devicesDown().stream(), kept.failing().stream())
+                                .toList()))));
   }
 }

@@ -8,6 +8,7 @@ import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.internal.node.DeviceToken;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,11 @@ public record Facts(
 
   public Facts withPauses(List<PauseView> listed) {
     return new Facts(ring, now, reports, tokens, authorities, issuers, receipts, listed);
+  }
+
+  /** Returns the tokens of which the coordinator has heard since it started. */
+  public List<DeviceToken> deviceTokens() {
+    return reports.flatMap(Reports::signs).orElse(Signs.NONE).deviceTokens();
   }
 
   /** Returns the state of each listed copy, by its receipts too. */

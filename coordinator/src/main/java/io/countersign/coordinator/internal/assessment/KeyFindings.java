@@ -7,6 +7,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.wire.LockState;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +75,10 @@ final class KeyFindings {
       if (ring.policy().custody().reshare(key.name()).isPresent()) {
         cure.add(Step.run("key", "reshare", key.name(), "--cancel").administered());
       }
-      cure.add(Step.run("key", "delete", key.name()).administered());
+      cure.add(
+          Step.run("key", "delete", key.name())
+              .administered()
+              .forGood("the remaining shares are destroyed"));
     }
     return new Finding(
         FindingCause.KEY_LOST,
@@ -84,8 +88,12 @@ final class KeyFindings {
         cure);
   }
 
+  static String subject(CustodyView.Order order) {
+    return "resharing of key " + order.key();
+  }
+
   private Optional<Finding> resharing(CustodyView.Order order, List<String> broken) {
-    String subject = "resharing of key " + order.key();
+    String subject = subject(order);
     if (!order.blocked()) {
       return Optional.of(
           Finding.of(
@@ -93,10 +101,10 @@ final class KeyFindings {
     }
     List<Step> restores =
         BoundDevices.in(order.waitingFor()).stream()
-            .map(
+            .flatMap(
                 device ->
-                    Cures.at(ring, device, Step.run("backup", "restore", "FILE", "--replace"))
-                        .onlyIf("no other device can return, and no node has a later record"))
+                    new Restoring(shares.safeguards()).inPlace(device, other -> false).stream())
+            .map(step -> step.given("no other device can return, and no node has a later record"))
             .toList();
     if (!restores.isEmpty()) {
       return Optional.of(
@@ -124,7 +132,9 @@ final class KeyFindings {
               subject,
               State.NEEDS_STEP,
               "stands still, because the shares of key %s are locked".formatted(key),
-              UnlockCure.of(shares, ring.key(key).orElseThrow(), locked)));
+              UnlockCure.of(shares, ring.key(key).orElseThrow(), locked).stream()
+                  .map(step -> isRefresh(order) ? step.in(Stage.REFRESH) : step)
+                  .toList()));
     }
     if (waits.stream().anyMatch(this::isOfDevice)) {
       return Optional.empty();
@@ -143,6 +153,12 @@ final class KeyFindings {
             State.NEEDS_STEP,
             "stands still, " + order.text(),
             cure));
+  }
+
+  /** Returns true if an order keeps the key's devices, so that it can wait. */
+  private boolean isRefresh(CustodyView.Order order) {
+    return Set.copyOf(order.devices())
+        .equals(Set.copyOf(shares.holders(ring.key(order.key()).orElseThrow())));
   }
 
   private boolean isOfDevice(CustodyView.Wait wait) {
@@ -228,9 +244,23 @@ final class KeyFindings {
     return shares.holders(key, state -> !state.isBroken()).stream()
         .flatMap(device -> shares.lock(key, device).stream())
         .filter(lock -> lock.state().equals(LockState.LOCKED))
-        .filter(lock -> lock.problem().contains("earlier cards"))
+        .filter(lock -> !lock.problem().isEmpty() && cardsHaveChanged(shares.ring(), lock))
         .map(LocksView.Share::device)
         .toList();
+  }
+
+  /**
+   * A device lists only the cards in force, so a lock that merely has a leaver's card looks
+   * current.
+   */
+  private static boolean cardsHaveChanged(Ring ring, LocksView.Share lock) {
+    Keepers wanted = Keepers.of(ring, lock.key(), lock.device());
+    return lock.need() > 0
+        && wanted.obstacle().isEmpty()
+        && (lock.need() != wanted.need()
+            || !Set.copyOf(lock.agents()).equals(Set.copyOf(wanted.names()))
+            || ring.record().agents().stream()
+                .anyMatch(one -> !wanted.names().contains(one.name())));
   }
 
   private Optional<Finding> noSpare() {
@@ -245,11 +275,12 @@ final class KeyFindings {
     }
     String model = shares.holders(ring.swa()).get(0);
     String device = Replacement.freeName(model, ring, List.of());
-    List<Step> cure = new ArrayList<>(Replacement.prepare(ring, model, device));
+    List<Step> cure = new ArrayList<>(Replacement.prepare(shares.safeguards(), model, device));
     cure.add(
         Step.run(
                 "device", "add", Replacement.operand(ring, device), "--key", String.join(",", keys))
-            .administered());
+            .administered()
+            .in(Stage.REFRESH));
     return Optional.of(
         new Finding(
             FindingCause.NO_SPARE_DEVICE,

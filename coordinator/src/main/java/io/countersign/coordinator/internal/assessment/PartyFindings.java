@@ -16,10 +16,12 @@ import java.util.function.Function;
  */
 public final class PartyFindings {
   private final Ring ring;
+  private final Safeguards kept;
   private final List<PartyState> parties;
 
-  PartyFindings(Ring ring, List<PartyState> parties) {
-    this.ring = ring;
+  PartyFindings(Safeguards kept, List<PartyState> parties) {
+    this.kept = kept;
+    this.ring = kept.ring();
     this.parties = parties;
   }
 
@@ -77,7 +79,11 @@ public final class PartyFindings {
     String name = party.name();
     String text = party.detail().isEmpty() ? "does not answer" : party.detail();
     return new Finding(
-        cause, noun + " " + name, State.NEEDS_STEP, text + effect, Cures.revive(ring, name));
+        cause,
+        noun + " " + name,
+        State.NEEDS_STEP,
+        text + effect,
+        Cures.revive(kept, name, parties));
   }
 
   private Finding unheard(FindingCause cause, String noun, PartyState party) {
@@ -131,7 +137,7 @@ public final class PartyFindings {
   private Finding service(PartyState party) {
     String name = party.name();
     if (party.is(Sign.DOWN)) {
-      return serviceDown(ring, name);
+      return serviceDown(kept, name, parties);
     }
     if (party.is(Sign.UNKNOWN)) {
       return unknown(FindingCause.SERVICE_UNKNOWN, "crypto service", party);
@@ -147,7 +153,12 @@ public final class PartyFindings {
 
   /** Returns the finding for a crypto service that does not answer. */
   public static Finding serviceDown(Ring ring, String node) {
-    List<Step> cure = new ArrayList<>(Cures.revive(ring, node));
+    return serviceDown(Safeguards.of(ring), node, List.of());
+  }
+
+  private static Finding serviceDown(Safeguards kept, String node, List<PartyState> parties) {
+    List<Step> cure = new ArrayList<>(Cures.revive(kept, node, parties));
+    cure.removeIf(step -> step.stage() == Stage.REVIEW);
     cure.removeIf(step -> step.command().equals(unseal(node).command()));
     cure.add(unseal(node));
     return new Finding(

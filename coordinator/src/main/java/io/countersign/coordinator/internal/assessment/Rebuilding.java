@@ -4,8 +4,8 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.record.RingSites;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Builds the steps that {@code status} advises for nodes whose files are lost with no backup. The
@@ -48,6 +48,25 @@ public final class Rebuilding {
             < 2;
   }
 
+  /** Returns the unrevoked nodes of a node's machine, a device first. */
+  static List<String> neighbours(Ring ring, String node) {
+    Ring.Party own = ring.party(node).orElseThrow();
+    return ring.parties().stream()
+        .filter(
+            one ->
+                one.name().equals(node)
+                    || (!one.revoked()
+                        && one.role() != Role.REQUESTER
+                        && areNeighbours(ring, own, one)))
+        .sorted(Comparator.comparing(one -> one.role() != Role.DEVICE))
+        .map(Ring.Party::name)
+        .toList();
+  }
+
+  static boolean takesToken(Ring ring, String node) {
+    return List.of(Role.DEVICE, Role.AGENTS).contains(ring.party(node).orElseThrow().role());
+  }
+
   private static String host(Ring.Party node) {
     return node.address().replaceFirst(":[0-9]+$", "");
   }
@@ -55,15 +74,26 @@ public final class Rebuilding {
   /**
    * Returns the steps for a node and its lost neighbours; none if it cannot be rebuilt at a site.
    */
-  public static List<Step> steps(Ring ring, String node) {
+  public static List<Step> steps(Safeguards kept, String node) {
+    Ring ring = kept.ring();
     if (!Cures.isInstalled(ring, node) || !isPossible(ring, ring.party(node).orElseThrow())) {
       return List.of();
     }
-    Step begin =
-        rebuild(ring, node, List.of("--lost", node, "--fingerprint", ring.genesis().hex()));
-    return Stream.concat(
-            Stream.of(welcome(), begin), afterRequest(ring, node, List.of(node)).stream())
-        .toList();
+    List<String> options =
+        new ArrayList<>(List.of("--lost", node, "--fingerprint", ring.genesis().hex()));
+    options.addAll(kept.tokenOptions(node));
+    List<Step> steps = new ArrayList<>(List.of(welcome(), rebuild(ring, node, options)));
+    steps.addAll(afterRequest(ring, node, List.of(node)));
+    if (RingSites.isSite(ring, node)) {
+      String next = successor(ring, node);
+      steps.addAll(kept.renewalLike(node, List.of(next, next + RingSites.SOURCE_SUFFIX)));
+    }
+    if (kept.renews(node)) {
+      steps.add(Cures.REVIEW);
+    }
+    // One rebuild covers all the lost nodes of a host.
+    String host = neighbours(ring, node).get(0);
+    return steps.stream().map(step -> step.in(Stage.REPLACE, host)).toList();
   }
 
   /**
@@ -87,7 +117,10 @@ public final class Rebuilding {
               "WORDS");
       otherMachines(ring, node).forEach(other -> steps.add(Cures.at(ring, other.name(), accept)));
     }
-    steps.add(Step.run("node", "replace", request, "--words", "WORDS").administered());
+    steps.add(
+        Step.run("node", "replace", request, "--words", "WORDS")
+            .administered()
+            .forGood("the former keys of the lost nodes no longer count"));
     if (!interim) { // Otherwise the host has the record from its own coordinator.
       steps.add(welcome());
     }

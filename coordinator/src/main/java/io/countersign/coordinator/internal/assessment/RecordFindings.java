@@ -134,7 +134,8 @@ final class RecordFindings {
             "needs only %d of %d devices, so a faulty coordinator can have two approved records of one number signed, which splits the ring"
                 .formatted(admin.threshold(), devices),
             Step.run("key", "reshare", RingRecord.SWA, "--threshold", "" + (devices / 2 + 1))
-                .administered()));
+                .administered()
+                .in(Stage.REFRESH)));
   }
 
   private static List<Finding> rotations(Services services) {

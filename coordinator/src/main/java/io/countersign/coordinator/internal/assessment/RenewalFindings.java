@@ -2,16 +2,16 @@ package io.countersign.coordinator.internal.assessment;
 
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.protocol.evidence.Custody;
-import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.internal.node.DeviceCondition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,15 +22,21 @@ import java.util.Optional;
  * with a signed receipt.
  */
 final class RenewalFindings {
-  /** The time that a device gets to renew its backup after a refresh. */
+  /** The time that a device gets to renew its backup after a record. */
   private static final Duration GRACE = Duration.ofMinutes(2);
 
   /** A node renews daily, so that a fault shows before the next refresh. */
   private static final Duration OVERDUE = Duration.ofDays(2);
 
+  static final Step SET_UP = Step.run("backup", "seal", "--follow", "--via", "COMMAND");
+  static final Step RESUME = Step.run("backup", "seal", "--follow");
+  static final Step WAIT = Step.byHand("wait a minute, and ask again").in(Stage.RENEWAL);
+
   private enum Lag {
+    LOCKED("the backup of %s is not renewed until its locks follow the change of cards"),
+    BLOCKED("the backup of %s is not renewed until the other findings are cured"),
     NEVER("no file of %s has been confirmed on another host"),
-    UNDER_WAY("the new shares of %s are not in a confirmed file yet, which takes a minute"),
+    UNDER_WAY("the latest changes of %s are not in a confirmed file yet, which takes a minute"),
     BEHIND("the last confirmed file of %s is out of date, and may no longer restore"),
     SILENT("no file of %s has been confirmed for two days, so the next refresh would leave none");
 
@@ -43,18 +49,41 @@ final class RenewalFindings {
 
   private RenewalFindings() {}
 
-  static List<Finding> of(Ring ring, CopyReceipts receipts, Instant now) {
+  static List<Finding> of(Ring ring, Optional<Shares> shares, CopyReceipts receipts, Instant now) {
     Map<Lag, List<Ring.Party>> lagging = new EnumMap<>(Lag.class);
     for (Ring.Party node : ring.parties()) {
       RenewingBackups.of(ring, node.name())
           .filter(copy -> CopyState.of(ring, copy).restorable())
           .filter(copy -> !ring.policy().custody().leaving().contains(copy.party()))
+          // A host that reports the cause has a finding of its own.
+          .filter(copy -> !receipts.report(ring, node.name()).storeFails())
           .flatMap(copy -> lag(ring, copy, receipts, now))
+          .map(lag -> shares.flatMap(known -> obstacle(known, node.name())).orElse(lag))
           .ifPresent(lag -> lagging.computeIfAbsent(lag, same -> new ArrayList<>()).add(node));
     }
     return lagging.entrySet().stream()
-        .map(one -> finding(ring, one.getKey(), one.getValue()))
+        .map(one -> finding(ring, shares, one.getKey(), one.getValue()))
         .toList();
+  }
+
+  static boolean isOfStore(Finding finding) {
+    return false;
+  }
+
+  /** Returns the reason why a node's host could not renew its backup, whatever its store does. */
+  private static Optional<Lag> obstacle(Shares shares, String node) {
+    Ring ring = shares.ring();
+    String device = Cures.isInstalled(ring, node) ? Rebuilding.neighbours(ring, node).get(0) : node;
+    if (shares.isFragile(device)
+        || shares.reports(device, DeviceCondition.RESTORE_UNCONFIRMED)
+        || shares.livingAt(device).stream()
+            .map(key -> shares.of(key, device))
+            .anyMatch(share -> share != Share.USABLE && share != Share.CLOSED)) {
+      return Optional.of(Lag.BLOCKED);
+    }
+    return UnlockCure.ofEarlierCards(shares, List.of(node)).isEmpty()
+        ? Optional.empty()
+        : Optional.of(Lag.LOCKED);
   }
 
   private static Optional<Lag> lag(
@@ -67,28 +96,34 @@ final class RenewalFindings {
     if (receipts.current(ring, copy).isPresent()) {
       return silent ? Optional.of(Lag.SILENT) : Optional.empty();
     }
-    boolean justRefreshed =
-        ring.keysOf(copy.party()).stream()
-            .anyMatch(key -> KeyEpochs.since(ring, key).isAfter(now.minus(GRACE)));
-    return Optional.of(justRefreshed && !silent ? Lag.UNDER_WAY : Lag.BEHIND);
+    boolean justChanged =
+        Instant.ofEpochSecond(AutomaticRecord.issued(ring.record())).isAfter(now.minus(GRACE));
+    return Optional.of(justChanged && !silent ? Lag.UNDER_WAY : Lag.BEHIND);
   }
 
-  private static Finding finding(Ring ring, Lag lag, List<Ring.Party> nodes) {
-    Step step =
-        lag == Lag.NEVER
-            ? Step.run("backup", "seal", "--follow", "--via", "COMMAND")
-            : Step.run("backup", "seal", "--follow");
-    Map<String, Step> byHost = new LinkedHashMap<>();
-    for (Ring.Party node : nodes) {
-      byHost.putIfAbsent(
-          node.address().replaceFirst(":[0-9]+$", ""), Cures.at(ring, node.name(), step));
-    }
-    boolean waits = lag == Lag.UNDER_WAY;
+  static List<Step> atEachHost(Ring ring, List<Ring.Party> nodes, Step step) {
+    return nodes.stream()
+        .map(node -> Cures.at(ring, Rebuilding.neighbours(ring, node.name()).get(0), step))
+        .distinct()
+        .toList();
+  }
+
+  private static Finding finding(
+      Ring ring, Optional<Shares> shares, Lag lag, List<Ring.Party> nodes) {
+    List<String> names = nodes.stream().map(Ring.Party::name).toList();
+    List<Step> cure =
+        switch (lag) {
+          case LOCKED -> UnlockCure.ofEarlierCards(shares.orElseThrow(), names);
+          case BLOCKED -> List.of(Cures.REVIEW);
+          case UNDER_WAY -> List.of(WAIT);
+          case NEVER -> atEachHost(ring, nodes, SET_UP.in(Stage.RENEWAL));
+          case BEHIND, SILENT -> atEachHost(ring, nodes, RESUME.in(Stage.RENEWAL));
+        };
     return new Finding(
         FindingCause.BACKUP_DUE,
         "renewing backups",
-        waits ? State.ADVICE : State.NEEDS_STEP,
-        lag.text.formatted(Wording.list(nodes.stream().map(Ring.Party::name).toList())),
-        waits ? List.of() : byHost.values().stream().distinct().toList());
+        lag == Lag.UNDER_WAY ? State.ADVICE : State.NEEDS_STEP,
+        lag.text.formatted(Wording.list(names)),
+        cure);
   }
 }

@@ -19,6 +19,8 @@ final class Replacement {
   /** Leaves room for a number, and for the names of the device's other nodes. */
   private static final int LONGEST_STEM = 20;
 
+  private static final String REVOKES = "a revoked device and its backups never count again";
+
   private final Shares shares;
   private final Ring ring;
   private final List<Ring.KeySet> keys;
@@ -58,6 +60,7 @@ final class Replacement {
   private List<String> dealers(Ring.KeySet key) {
     return shares.holders(key, state -> !state.isBroken() && state != Share.BEHIND).stream()
         .filter(device -> shares.of(key, device) != Share.AWAY || !isOld(device))
+        .filter(device -> shares.of(key, device) == Share.USABLE || !shares.isFragile(device))
         .toList();
   }
 
@@ -67,14 +70,34 @@ final class Replacement {
 
   List<Step> steps() {
     List<Step> steps = new ArrayList<>();
+    // The replacement deals these keys new shares itself. Other orders go on.
     List<String> ordered =
-        ring.policy().custody().reshares().stream().map(Custody.Reshare::key).toList();
+        ring.policy().custody().reshares().stream()
+            .filter(
+                order ->
+                    keys.stream().anyMatch(key -> key.name().equals(order.key()))
+                        || successors.keySet().stream()
+                            .anyMatch(old -> order.holder(old).isPresent()))
+            .map(Custody.Reshare::key)
+            .toList();
     if (!ordered.isEmpty()) {
-      steps.add(Cures.run("key reshare", ordered, "--cancel").administered());
+      steps.add(Cures.run("key reshare", ordered, "--cancel").administered().in(Stage.CANCEL));
     }
-    steps.addAll(unblockCommits());
+    replacing()
+        .forEach(step -> steps.add(step.in(Stage.REPLACE, String.join(",", successors.keySet()))));
+    return steps;
+  }
+
+  private Step removal() {
+    return Cures.run("device remove", successors.keySet(), "--revoke-now")
+        .administered()
+        .forGood(REVOKES);
+  }
+
+  private List<Step> replacing() {
+    List<Step> steps = new ArrayList<>(unblockCommits());
     if (keys.isEmpty()) {
-      steps.add(Cures.run("device remove", successors.keySet(), "--revoke-now").administered());
+      steps.add(removal());
       return steps;
     }
     if (keys.stream().anyMatch(key -> approvers(key).contains("NAMES"))) {
@@ -82,6 +105,16 @@ final class Replacement {
     }
     boolean alike = keys.stream().map(this::approvers).distinct().count() == 1;
     steps.addAll(successors.size() == 1 && alike ? inOneOrder() : keyByKey());
+    successors.forEach(
+        (old, next) ->
+            steps.addAll(
+                shares
+                    .safeguards()
+                    .renewalLike(
+                        old,
+                        RingSites.isSite(ring, old)
+                            ? List.of(next, next + RingSites.SOURCE_SUFFIX)
+                            : List.of(next))));
     return steps;
   }
 
@@ -94,7 +127,9 @@ final class Replacement {
   /** Like {@link #steps}, for devices that run. A successor on the same host needs their ports. */
   List<Step> whileRunning() {
     List<Step> rebuilding = inPlace();
-    Stream<Step> stops = successors.keySet().stream().map(old -> Cures.stop(ring, old));
+    Stream<Step> stops =
+        successors.keySet().stream()
+            .map(old -> Cures.stop(shares.safeguards(), old).in(Stage.REPLACE, old));
     return rebuilding.isEmpty() ? steps() : Stream.concat(stops, rebuilding.stream()).toList();
   }
 
@@ -104,9 +139,9 @@ final class Replacement {
     boolean fits =
         successors.size() == 1
             && !keys.isEmpty()
-            && keys.stream().allMatch(key -> canSpare(key, old))
+            && keys.stream().allMatch(key -> isSafeWithout(key, old))
             && ring.policy().custody().reshares().isEmpty();
-    return fits ? Rebuilding.steps(ring, old) : List.of();
+    return fits ? Rebuilding.steps(shares.safeguards(), old) : List.of();
   }
 
   /** Only the admin key's first 2t - 1 unrevoked devices sign a commit, so t of those must work. */
@@ -119,8 +154,19 @@ final class Replacement {
         .filter(device -> isOld(device) && !dealers(admin).contains(device))
         .filter(device -> keys.stream().allMatch(key -> canSpare(key, device)))
         .limit(Math.max(0, lacking))
-        .map(device -> Step.run("member", "revoke", device).administered())
+        .map(device -> Step.run("member", "revoke", device).administered().forGood(REVOKES))
         .toList();
+  }
+
+  private boolean isSafeWithout(Ring.KeySet key, String device) {
+    return dealers(key).stream()
+            .filter(
+                other ->
+                    !other.equals(device)
+                        && !shares.isFragile(other)
+                        && shares.of(key, other) != Share.AWAY)
+            .count()
+        >= key.record().threshold();
   }
 
   private boolean canSpare(Ring.KeySet key, String device) {
@@ -129,23 +175,26 @@ final class Replacement {
   }
 
   /** Returns the step that makes a new device's keys, if it is on another machine. */
-  static List<Step> prepare(Ring ring, String model, String device) {
+  static List<Step> prepare(Safeguards kept, String model, String device) {
+    Ring ring = kept.ring();
     if (Cures.isLocal(ring)) {
       return List.of();
     }
     if (RingSites.isSite(ring, model)) {
-      return List.of(newSite(ring, model, device));
+      return List.of(newSite(kept, model, device));
     }
     List<String> options = new ArrayList<>(List.of("--device", device, "--address", "HOST:PORT"));
     if (ring.guard(model).isPresent()) {
       options.addAll(List.of("--beats", "HOST:PORT"));
     }
+    options.addAll(kept.tokenOptions(model));
     return List.of(Cures.run("ring join", options).at(device));
   }
 
-  private static Step newSite(Ring ring, String model, String name, String... options) {
+  private static Step newSite(Safeguards kept, String model, String name, String... options) {
     List<String> words = new ArrayList<>(List.of("--site", name, "--address", "HOST"));
-    RingSites.approvers(ring, model).ifPresent(node -> words.add("--approvers"));
+    RingSites.approvers(kept.ring(), model).ifPresent(node -> words.add("--approvers"));
+    words.addAll(kept.tokenOptions(model));
     return Cures.run("ring join", words, options).asRoot().at(name);
   }
 
@@ -162,22 +211,22 @@ final class Replacement {
             RingSites.sharedCoordinator(ring, old).isPresent()
                 ? List.of(
                     newSite(
-                        ring,
+                        shares.safeguards(),
                         old,
                         successor(old),
                         "--database-url",
                         "URL",
                         "--database-password-file",
                         "FILE"))
-                : prepare(ring, old, successor(old)));
-    steps.add(Cures.run("device replace", words).administered());
+                : prepare(shares.safeguards(), old, successor(old)));
+    steps.add(Cures.run("device replace", words).administered().forGood(REVOKES));
     return steps;
   }
 
   /** A broken device accepts no share, so no order may keep one. */
   private List<Step> keyByKey() {
     List<Step> steps = new ArrayList<>();
-    successors.forEach((old, next) -> steps.addAll(prepare(ring, old, next)));
+    successors.forEach((old, next) -> steps.addAll(prepare(shares.safeguards(), old, next)));
     List<String> joining = successors.values().stream().map(one -> operand(ring, one)).toList();
     steps.add(Cures.run("device add", joining, "--no-key").administered());
     Map<List<String>, List<String>> keysByOptions = new LinkedHashMap<>();
@@ -192,7 +241,7 @@ final class Replacement {
         (options, names) ->
             steps.add(
                 Cures.run("key reshare", names, options.toArray(String[]::new)).administered()));
-    steps.add(Cures.run("device remove", successors.keySet(), "--revoke-now").administered());
+    steps.add(removal());
     return steps;
   }
 

@@ -29,6 +29,7 @@ final class Shares {
 
   private final Ring ring;
   private final Roster roster;
+  private final Safeguards kept;
   private final StatusView status;
   private final Map<String, StatusView.DeviceView> devices = new HashMap<>();
   private final Map<List<String>, LocksView.Share> locks = new HashMap<>();
@@ -50,7 +51,12 @@ final class Shares {
   }
 
   Shares(Ring ring, StatusView status, LocksView locks) {
-    this.ring = ring;
+    this(Safeguards.of(ring), status, locks);
+  }
+
+  Shares(Safeguards kept, StatusView status, LocksView locks) {
+    this.kept = kept;
+    this.ring = kept.ring();
     this.roster = Roster.of(ring.configuration());
     this.status = status;
     status.devices().forEach(device -> devices.put(device.name(), device));
@@ -68,6 +74,15 @@ final class Shares {
 
   Ring ring() {
     return ring;
+  }
+
+  Safeguards safeguards() {
+    return kept;
+  }
+
+  /** Returns true if a device would not have its shares after a restart. */
+  boolean isFragile(String device) {
+    return kept.failing().contains(device) || reports(device, DeviceCondition.SHARE_NOT_STORED);
   }
 
   StatusView status() {

@@ -30,6 +30,6 @@ final class StartFindings {
         silent.subject(),
         State.UNKNOWN,
         "does not answer yet, and the coordinator has only just started",
-        List.of(Step.byHand("wait a minute, and ask again")));
+        List.of(Step.byHand("wait a minute, and ask again").in(Stage.REPAIR)));
   }
 }

@@ -1,6 +1,7 @@
 package io.countersign.coordinator.internal.assessment;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
@@ -19,6 +20,8 @@ import java.util.stream.Stream;
  * @param approvers who must approve it, such as {@code the administrators}; may be empty
  * @param condition when it is needed, such as {@code its directory is lost}; empty for always
  * @param shell the whole command as it is typed there; empty for a step by hand
+ * @param irreversible why it cannot be undone; empty if it can
+ * @param procedure names the steps of one stage that a plan takes from a single cure; may be empty
  */
 @JsonIgnoreProperties(value = "on", allowGetters = true)
 public record Step(
@@ -27,7 +30,10 @@ public record Step(
     String node,
     String approvers,
     String condition,
-    String shell) {
+    String shell,
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) String irreversible,
+    @JsonIgnore Stage stage,
+    @JsonIgnore String procedure) {
   private static final String ADMINISTRATORS = "the administrators";
   private static final String SUDO = "sudo ";
 
@@ -35,6 +41,17 @@ public record Step(
     command = command.stream().map(Finding::printable).toList();
     action = Finding.printable(action);
     shell = Finding.printable(shell);
+    irreversible = Finding.printable(irreversible);
+  }
+
+  public Step(
+      List<String> command,
+      String action,
+      String node,
+      String approvers,
+      String condition,
+      String shell) {
+    this(command, action, node, approvers, condition, shell, "", Stage.OTHER, "");
   }
 
   /** Earlier releases send no {@code shell}. */
@@ -43,12 +60,13 @@ public record Step(
     List<String> command = new ArrayList<>();
     json.path("command").forEach(word -> command.add(word.asText()));
     return new Step(
-        command,
-        json.path("action").asText(),
-        json.path("node").asText(),
-        json.path("approvers").asText(),
-        json.path("condition").asText(),
-        json.path("shell").asText(command.isEmpty() ? "" : typed("countersign", command)));
+            command,
+            json.path("action").asText(),
+            json.path("node").asText(),
+            json.path("approvers").asText(),
+            json.path("condition").asText(),
+            json.path("shell").asText(command.isEmpty() ? "" : typed("countersign", command)))
+        .forGood(json.path("irreversible").asText());
   }
 
   public static Step run(String... command) {
@@ -72,15 +90,45 @@ public record Step(
   }
 
   public Step at(String node) {
-    return new Step(command, action, node, approvers, condition, shell);
+    return new Step(
+        command, action, node, approvers, condition, shell, irreversible, stage, procedure);
   }
 
   public Step approvedBy(String approvers) {
-    return new Step(command, action, node, approvers, condition, shell);
+    return new Step(
+        command, action, node, approvers, condition, shell, irreversible, stage, procedure);
   }
 
   public Step onlyIf(String condition) {
-    return new Step(command, action, node, approvers, condition, shell);
+    return new Step(
+        command, action, node, approvers, condition, shell, irreversible, stage, procedure);
+  }
+
+  /** Returns this step under a further condition, which is read before its own. */
+  public Step given(String outer) {
+    return onlyIf(condition.isEmpty() ? outer : outer + ", and " + condition);
+  }
+
+  /** Returns this step as one that cannot be undone, with the reason. */
+  public Step forGood(String irreversible) {
+    return new Step(
+        command, action, node, approvers, condition, shell, irreversible, stage, procedure);
+  }
+
+  public Step in(Stage stage) {
+    return in(stage, procedure);
+  }
+
+  public Step in(Stage stage, String procedure) {
+    return new Step(
+        command, action, node, approvers, condition, shell, irreversible, stage, procedure);
+  }
+
+  /** Returns true if a plan that has the other step does not need this one. */
+  boolean repeats(Step other) {
+    return stage == other.stage
+        && procedure.equals(other.procedure)
+        && (!procedure.isEmpty() || (node.equals(other.node) && line().equals(other.line())));
   }
 
   /** Returns this step as a change of the ring's record. */
@@ -92,7 +140,16 @@ public record Step(
   public Step asRoot() {
     return shell.isEmpty() || shell.startsWith(SUDO)
         ? this
-        : new Step(command, action, node, approvers, condition, SUDO + shell);
+        : new Step(
+            command,
+            action,
+            node,
+            approvers,
+            condition,
+            SUDO + shell,
+            irreversible,
+            stage,
+            procedure);
   }
 
   /**
@@ -112,12 +169,19 @@ public record Step(
     return shell.isEmpty() ? action : shell;
   }
 
-  /** Returns where it is done and who approves, in parentheses after a space; or nothing. */
+  /**
+   * Returns where it is done, who approves and any warning, in parentheses after a space; or
+   * nothing.
+   */
   public String remark() {
     String where = node.isEmpty() ? "" : "on the machine of " + node;
     String who = approvers.isEmpty() ? "" : "approved by " + approvers;
-    String both = where.isEmpty() || who.isEmpty() ? where + who : where + ", " + who;
-    return both.isEmpty() ? "" : " (" + both + ")";
+    String warning = irreversible.isEmpty() ? "" : "CANNOT BE UNDONE: " + irreversible;
+    String all =
+        Stream.of(where, who, warning)
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining(", "));
+    return all.isEmpty() ? "" : " (" + all + ")";
   }
 
   String phrase() {

@@ -5,12 +5,14 @@ import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.internal.node.DeviceToken;
+import io.countersign.protocol.internal.record.RingSites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Reports for {@code status} the problems of the PKCS#11 tokens that protect the signing devices'
@@ -28,14 +30,16 @@ final class TokenFindings {
 
   private final Shares shares;
   private final Ring ring;
+  private final Safeguards kept;
   private final List<CopyState> copies;
   private final Map<String, DeviceToken> tokens = new TreeMap<>();
 
-  TokenFindings(Shares shares, List<DeviceToken> reported, Facts facts) {
+  TokenFindings(Shares shares, Facts facts) {
     this.shares = shares;
     this.ring = shares.ring();
     this.copies = facts.receipts().isPresent() ? facts.copies() : CopyState.all(ring);
-    reported.forEach(token -> tokens.put(token.device(), token));
+    this.kept = shares.safeguards();
+    kept.tokens().forEach(token -> tokens.put(token.device(), token));
   }
 
   /** Adds these findings to those of devices and backups, and removes their symptoms. */
@@ -43,7 +47,7 @@ final class TokenFindings {
     if (tokens.isEmpty()) {
       return;
     }
-    findings.replaceAll(this::withHint);
+
     for (DeviceToken token : tokens.values()) {
       token
           .problem()
@@ -59,43 +63,30 @@ final class TokenFindings {
               });
     }
     withoutBackup(findings).ifPresent(findings::add);
+    if (!kept.failing().isEmpty()) {
+      return; // The remaining advice stops devices.
+    }
     tokens.values().stream()
+        .filter(token -> !token.key().isEmpty())
         .map(this::usersOf)
         .distinct()
         .flatMap(users -> shared(users).stream())
         .forEach(findings::add);
   }
 
-  /**
-   * Adds advice on tokens to the finding for a device that is down. A device that starts without
-   * its token cannot report that, because the token protects its identity key.
-   */
-  private Finding withHint(Finding finding) {
-    if (!finding.has(FindingCause.DEVICE_DOWN)) {
-      return finding;
-    }
-    String device = finding.subject().replace("device ", "");
-    boolean hadToken = tokens.containsKey(device);
-    List<Step> cure = new ArrayList<>();
-    for (Step step : finding.cure()) {
-      if (step.command().equals(List.of("doctor"))) {
-        cure.add(step.onlyIf("it stays down, as when it waits for a token"));
-        if (hadToken) {
-          cure.add(
-              Cures.at(
-                      ring,
-                      device,
-                      Step.byHand("connect or unlock the token; the node notices by itself"))
-                  .onlyIf("it waits for its token"));
-        }
-      } else {
-        cure.add(hadToken ? TokenTrouble.withToken(step) : step);
-      }
-    }
-    String text =
-        finding.text()
-            + (hadToken ? "; a likely cause is that it cannot start without its token" : "");
-    return new Finding(finding.cause(), finding.subject(), finding.state(), text, cure);
+  private List<Step> protecting(List<String> devices) {
+    return devices.stream()
+        .flatMap(
+            device ->
+                Stream.of(
+                    Cures.stop(ring, device),
+                    Cures.at(
+                        ring,
+                        device,
+                        Cures.run("node protect " + device, Safeguards.TOKEN_OPTIONS)),
+                    Cures.start(ring, device)))
+        .map(step -> step.in(Stage.LAST))
+        .toList();
   }
 
   private Finding trouble(String device, TokenProblem problem) {
@@ -109,27 +100,64 @@ final class TokenFindings {
       effect = ", so it cannot open its shares" + shares.effect(keys);
     }
     return new TokenTrouble(ring, device, problem)
-        .finding("device " + device, effect, afterLoss(device));
+        .finding(
+            "device " + device,
+            effect + (problem == TokenProblem.SLOW ? "" : kept.whereSaved(device)),
+            afterLoss(device));
   }
 
   private List<Step> afterLoss(String device) {
-    if (shares.livingAt(device).stream().allMatch(key -> isSaved(key, device))) {
-      return List.of(
-          Cures.stop(ring, device),
-          Cures.at(
-                  ring,
-                  device,
-                  Step.run(
-                      "backup", "restore", "FILE", "--card", "CARD", "--card", "CARD", "--replace"))
-              .approvedBy("the custodians of the backup of " + device));
+    if (!isRestorable(device)) {
+      return kept.failing().stream().anyMatch(this::isRestorable)
+          ? List.of(comeBack(device))
+          : replacing(device);
     }
-    Replacement replacement = new Replacement(shares, List.of(device));
-    return replacement.isPossible()
+    // An approvers' node in use may have another token, and keys that no backup has.
+    List<Step> steps =
+        new ArrayList<>(
+            new Restoring(kept).inPlace(device, other -> RingSites.isUnused(ring, other)));
+    RingSites.approvers(ring, device)
+        .filter(node -> !RingSites.isUnused(ring, node))
+        .ifPresent(node -> steps.add(Cures.at(ring, node, Step.run("doctor")).in(Stage.REVIEW)));
+    if (!kept.isConfirmed(device)) {
+      replacing(device)
+          .forEach(step -> steps.add(step.given("no file of it is left").in(Stage.FALLBACK)));
+    }
+    return steps;
+  }
+
+  /** A renewing backup is written on its host even while the store fails. */
+  private boolean isRestorable(String device) {
+    return kept.backup(device).filter(CopyState::renews).isPresent()
+        || shares.livingAt(device).stream().allMatch(key -> isSaved(key, device));
+  }
+
+  /** Replaces all devices without a token together, because none of them could keep a new share. */
+  private List<Step> replacing(String device) {
+    List<String> old =
+        Stream.of(kept.failing(), List.of(device), DeviceFindings.broken(shares))
+            .flatMap(List::stream)
+            .distinct()
+            .toList();
+    Replacement replacement = new Replacement(shares, old);
+    if (!replacement.isPossible()) {
+      return List.of(
+          Step.byHand(
+              "nothing helps but the original token or a backup of %s, because too few devices have open shares to deal new ones"
+                  .formatted(device)));
+    }
+    return shares.livingAt(device).stream()
+            .allMatch(
+                key -> shares.holders(key, Share.USABLE::equals).size() >= key.record().threshold())
         ? replacement.whileRunning()
-        : List.of(
-            Step.byHand(
-                "keep %s running, because no backup has all its shares, and bring back the other devices"
-                    .formatted(device)));
+        : List.of(comeBack(device));
+  }
+
+  private static Step comeBack(String device) {
+    return Step.byHand(
+            "keep %s running, because no backup has all its shares; bring back the other devices, and ask again"
+                .formatted(device))
+        .in(Stage.REVIEW);
   }
 
   /** Returns true if a listed copy has the share, and its file is known to exist. */
@@ -165,31 +193,17 @@ final class TokenFindings {
                     keys.stream()
                         .anyMatch(key -> key.indexOf(device).isPresent() && !isSaved(key, device)))
             .toList();
-    List<Step> cure = new ArrayList<>();
-    List<String> unlisted =
-        devices.stream().filter(one -> ring.policy().custody().copiesOf(one).isEmpty()).toList();
-    if (!unlisted.isEmpty()) {
-      cure.add(
-          Cures.run("backup", unlisted, "--custodians", "NAMES", "--need", "2").administered());
-      if (!Cures.isLocal(ring)) {
-        unlisted.forEach(one -> cure.add(Cures.at(ring, one, Step.run("backup", "seal", one))));
-      }
-    }
-    if (unlisted.size() < devices.size()) {
-      others.stream()
-          .filter(
-              one ->
-                  one.has(FindingCause.BACKUP_DUE)
-                      || one.has(FindingCause.BACKUP_UNCONFIRMED)
-                      || one.has(FindingCause.STANDBY_STALE))
-          .forEach(one -> cure.addAll(one.cure()));
-    }
-    // No step is left while backups renew themselves after a refresh.
+    // The cure of a failed token comes first, and may replace these devices.
+    List<Step> cure =
+        kept.failing().isEmpty()
+            ? BackupFindings.saving(shares, devices, others)
+            : List.of(Cures.REVIEW);
+    boolean waits = cure.equals(List.of(RenewalFindings.WAIT));
     return Optional.of(
         new Finding(
             FindingCause.TOKEN_WITHOUT_BACKUP,
             Wording.keys(keys),
-            cure.isEmpty() ? Finding.State.ADVICE : Finding.State.NEEDS_STEP,
+            waits ? Finding.State.ADVICE : Finding.State.NEEDS_STEP,
             "would be lost with the devices' tokens, because no confirmed backup has the present shares of "
                 + Wording.list(devices),
             cure));
@@ -225,17 +239,7 @@ final class TokenFindings {
     if (keys.isEmpty()) {
       return Optional.empty();
     }
-    List<Step> cure = new ArrayList<>();
-    for (String device : users.subList(1, users.size())) {
-      cure.add(Cures.stop(ring, device));
-      cure.add(
-          Cures.at(
-              ring,
-              device,
-              Step.run(
-                  "node", "protect", device, "--token", "URI", "--token-pin-file", "PINFILE")));
-      cure.add(Cures.start(ring, device));
-    }
+    List<Step> cure = protecting(users.subList(1, users.size()));
     return Optional.of(
         new Finding(
             FindingCause.TOKEN_SHARED,

@@ -4,7 +4,6 @@ import io.countersign.protocol.engine.internal.token.TokenProblem;
 import io.countersign.protocol.evidence.Ring;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Describes a problem of a node's PKCS#11 token and its cure, for {@code status} and {@code
@@ -12,8 +11,10 @@ import java.util.stream.Stream;
  */
 public record TokenTrouble(Ring ring, String node, TokenProblem problem) {
   private static final String IF_LOST = "the token's key is lost";
-  private static final List<String> OPTIONS =
-      List.of("--token", "URI", "--token-pin-file", "PINFILE");
+  private static final Step KEEP_RUNNING =
+      Step.byHand(
+              "devices whose token fails may hold the last open shares: keep them running, with their heartbeat sources, until a step stops them")
+          .in(Stage.KEEP);
 
   /**
    * Returns the finding.
@@ -22,16 +23,14 @@ public record TokenTrouble(Ring ring, String node, TokenProblem problem) {
    * @param afterLoss the steps that bring the node back without its token's key
    */
   public Finding finding(String subject, String detail, List<Step> afterLoss) {
-    List<Step> cure = new ArrayList<>(repair());
-    if (problem != TokenProblem.SLOW && problem != TokenProblem.WRONG_PIN) {
-      afterLoss.forEach(
-          step ->
-              cure.add(
-                  withToken(step)
-                      .onlyIf(
-                          step.condition().isEmpty()
-                              ? IF_LOST
-                              : IF_LOST + ", and " + step.condition())));
+    List<Step> cure = new ArrayList<>();
+    boolean mayBeLost = problem != TokenProblem.SLOW && problem != TokenProblem.WRONG_PIN;
+    if (mayBeLost && !ring.keysOf(node).isEmpty()) {
+      cure.add(KEEP_RUNNING);
+    }
+    repair().forEach(step -> cure.add(step.in(Stage.REPAIR)));
+    if (mayBeLost) {
+      afterLoss.forEach(step -> cure.add(step.given(IF_LOST)));
     }
     return new Finding(
         cause(),
@@ -80,27 +79,12 @@ public record TokenTrouble(Ring ring, String node, TokenProblem problem) {
       case WRONG_PIN ->
           List.of(
               Cures.stop(ring, node),
-              Cures.at(ring, node, Cures.run("node protect " + node, OPTIONS)),
+              Cures.at(ring, node, Cures.run("node protect " + node, Safeguards.TOKEN_OPTIONS)),
               Cures.start(ring, node));
     };
   }
 
   private List<Step> awaited(String action) {
     return List.of(Cures.at(ring, node, Step.byHand(action + "; the node notices by itself")));
-  }
-
-  /** Adds the token's options to a step that writes secrets, which would otherwise be plain. */
-  static Step withToken(Step step) {
-    if (!String.join(" ", step.command())
-        .matches("backup restore FILE.*|ring (join .*--address|rebuild .*--lost) .*")) {
-      return step;
-    }
-    return new Step(
-        Stream.concat(step.command().stream(), OPTIONS.stream()).toList(),
-        step.action(),
-        step.node(),
-        step.approvers(),
-        step.condition(),
-        step.shell() + " " + String.join(" ", OPTIONS));
   }
 }

@@ -4,6 +4,10 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.protocol.evidence.Delegations;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.access.UnlockHint;
+import io.countersign.protocol.internal.unlock.Keepers;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -15,18 +19,42 @@ final class UnlockCure {
   private UnlockCure() {}
 
   static List<Step> of(Shares shares, Ring.KeySet key, List<String> devices) {
-    Step unlock =
-        (needsOwnCard(shares, key, devices)
-                ? Step.run(
-                    "key", "unlock", key.name(), "--card", "CARD", "--connection", "CONNECTION")
-                : Step.run("key", "unlock", key.name()))
-            .approvedBy("the approvers of key " + key.name());
+    Step unlock = step(key, needsOwnCard(shares, key, devices));
     List<String> stuck = devices.stream().filter(one -> shares.lacksPeople(key, one)).toList();
     // The admin key signs the change of holders, so its other locks are opened first.
     if (stuck.isEmpty() || (Shares.isAdmin(key) && stuck.size() < devices.size())) {
       return List.of(unlock);
     }
     return List.of(handOverRole(shares, key, stuck.get(0)), unlock);
+  }
+
+  /** Returns the steps that make the locks of these nodes follow a change of cards. */
+  static List<Step> ofEarlierCards(Shares shares, List<String> nodes) {
+    List<Step> steps = new ArrayList<>();
+    for (Ring.KeySet key : shares.living()) {
+      List<String> earlier = KeyFindings.withEarlierCards(shares, key);
+      if (!Collections.disjoint(earlier, nodes)) {
+        steps.addAll(of(shares, key, earlier));
+      }
+    }
+    return steps.stream()
+        .distinct()
+        .sorted(Comparator.comparing(step -> step.stage() == Stage.UNLOCK))
+        .toList();
+  }
+
+  /** Returns the step for a device that is yet to start, and so reports no lock. */
+  static Step byRecord(Ring ring, Ring.KeySet key, String device) {
+    Keepers keepers = Keepers.of(ring, key.name(), device);
+    return step(key, UnlockAdvice.needsOwnCard(ring, key.name(), keepers.names(), keepers.need()));
+  }
+
+  private static Step step(Ring.KeySet key, boolean ownCard) {
+    return Cures.run(
+            "key unlock " + key.name(),
+            ownCard ? List.of("--card", "CARD", "--connection", "CONNECTION") : List.of())
+        .approvedBy("the approvers of key " + key.name())
+        .in(Shares.isAdmin(key) ? Stage.ADMIN_KEY : Stage.UNLOCK);
   }
 
   private static boolean needsOwnCard(Shares shares, Ring.KeySet key, List<String> devices) {

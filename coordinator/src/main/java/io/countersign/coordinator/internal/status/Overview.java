@@ -7,6 +7,7 @@ import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.LiveGrant;
 import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.assessment.PartyState;
+import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -24,6 +25,7 @@ public record Overview(
     List<Node> nodes,
     List<KeyMargin> margins,
     List<Finding> findings,
+    List<Step> plan,
     List<PartyState> parties,
     List<LiveGrant> grants,
     boolean subjects) {
@@ -56,13 +58,14 @@ public record Overview(
             .toList(),
         assessment.margins().stream().map(margin -> margin(margin, ring)).toList(),
         assessment.findings(),
+        assessment.plan(),
         assessment.parties(),
         facts.reports().orElseThrow().oversight().grants(),
         /* subjects= */ false);
   }
 
   public Overview withSubjects(boolean taken) {
-    return new Overview(status, nodes, margins, findings, parties, grants, taken);
+    return new Overview(status, nodes, margins, findings, plan, parties, grants, taken);
   }
 
   private static Node node(Ring.Party party, List<CountsView.NodeAges> ages) {

@@ -366,11 +366,12 @@ class AssessmentIT {
 
   @Test
   void eachProblemOfATokenIsOneFindingWithACure() {
-    tokens(DeviceToken.WORKS, "10");
+    DEVICES.subList(1, 3).forEach(device -> backUp(device, "ada", "bo", "cy"));
+    tokens(DeviceToken.WORKS, "10", "20", "30");
     assertThat(assessment().findings()).isEmpty();
     for (TokenProblem problem : TokenProblem.values()) {
       boolean slow = problem == TokenProblem.SLOW;
-      tokens(DeviceToken.label(problem), "10");
+      tokens(DeviceToken.label(problem), "10", "20", "30");
       reports.state(slow ? "up" : "no-shares", "device-1");
       assertThat(
               only("token-" + DeviceToken.label(problem), slow ? State.ADVICE : State.NEEDS_STEP)
@@ -417,8 +418,8 @@ class AssessmentIT {
 
   @Test
   void aLostTokenIsRestoredUnderANewOne() {
-    backUp("device-1", "ada", "bo", "cy");
-    tokens("replaced", "10");
+    DEVICES.forEach(device -> backUp(device, "ada", "bo", "cy"));
+    tokens("replaced", "10", "20", "30");
     assertThat(only("token-replaced", State.NEEDS_STEP).sentence())
         .contains("until it stops", "--replace --token URI");
   }
@@ -428,7 +429,8 @@ class AssessmentIT {
     tokens(DeviceToken.WORKS, "10", "20", "30");
     backUp("device-1", "ada", "bo", "cy");
     assertThat(commands(only("token-without-backup", State.NEEDS_STEP)))
-        .containsExactly("backup device-2 device-3 --custodians NAMES --need 2");
+        .containsExactly(
+            "backup agents-1 device-2 agents-2 device-3 agents-3 coordinator-1 --custodians NAMES --need 2");
     backUp("device-2", "ada", "bo", "cy");
     assertThat(assessment().findings()).isEmpty();
     assertThat(Assessment.of(reports.facts().with(CopyReceipts.NONE)).findings())

@@ -91,10 +91,10 @@ class SiteCureIT {
   @Test
   void aSitesDeviceIsFollowedByASiteOfTheSameBuild() {
 
-    assertThat(Replacement.prepare(ring, "fra", "fra2"))
+    assertThat(Replacement.prepare(Safeguards.of(ring), "fra", "fra2"))
         .extracting(step -> String.join(" ", step.command()))
         .containsExactly("ring join --site fra2 --address HOST --approvers");
-    assertThat(Replacement.prepare(ring, "device-1", "device-4").get(0).command())
+    assertThat(Replacement.prepare(Safeguards.of(ring), "device-1", "device-4").get(0).command())
         .contains("--device");
 
     TestReports reports =

@@ -19,7 +19,6 @@ import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.LiveGrant;
 import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.assessment.PauseFindings;
-import io.countersign.coordinator.internal.assessment.Signs;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.coordinator.internal.status.PolicyDetails;
@@ -90,8 +89,11 @@ public record RingStatus(
         facts.copies().stream().map(copy -> StandbyReport.judge(folder, copy)).toList(),
         running,
         PauseFindings.inForce(facts.pauses()),
-        reports.signs().orElse(Signs.NONE).deviceTokens(),
-        UnfinishedChange.addTo(Assessment.of(facts), folder, session.api())
+        facts.deviceTokens(),
+        UnfinishedChange.addTo(
+                Assessment.of(facts, new KnownSafeguards(folder, session.ring()).tokens(facts)),
+                folder,
+                session.api())
             .with(LocalFindings.of(folder, session.ring()))
             .with(new SeenTokens(folder).findings(facts))
             .with(MixedFormats.find(session.ring(), session.api())));
@@ -104,7 +106,8 @@ public record RingStatus(
             .putPOJO("grants", grants)
             .putPOJO("deviceTokens", deviceTokens)
             .putPOJO("parties", assessment.parties())
-            .putPOJO("findings", assessment.findings());
+            .putPOJO("findings", assessment.findings())
+            .putPOJO("plan", assessment.plan());
     return PolicyDetails.exist(ring)
         ? tree.putPOJO("locks", locks.shares())
             .putPOJO("delegations", delegations)

@@ -4,6 +4,7 @@ import io.countersign.admin.internal.backup.Renewal;
 import io.countersign.admin.internal.host.SiteApprovers;
 import io.countersign.admin.internal.ring.LocalFindings;
 import io.countersign.admin.internal.session.RequesterFiles;
+import io.countersign.coordinator.internal.assessment.CurePlan;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.deploy.config.internal.VerifiedRecords;
@@ -22,7 +23,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +34,10 @@ import java.util.stream.Stream;
  *     tokens
  */
 public record Examination(Diagnosis machine, List<Finding> findings, List<Finding> hosted) {
+  public Examination {
+    findings = CurePlan.reconciled(findings);
+  }
+
   /** Runs all checks. A failed check does not prevent the others. */
   public static Examination of(RingFolder ring, Clock clock) throws InterruptedException {
     String name = "ring " + ring.path().getFileName();
@@ -91,12 +95,8 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
 
   /** Returns the problems of the nodes' tokens, by node. */
   private static Map<String, Finding> tokens(RingFolder ring, boolean site, Clock clock) {
-    Map<String, Finding> found = new TreeMap<>();
-    for (String node : ring.nodeNames()) {
-      TokenCheck.of(ring.node(node), site, clock)
-          .map(one -> needsToken(ring, node) ? one : ofUnusedNode(one))
-          .ifPresent(one -> found.put(node, one));
-    }
+    Map<String, Finding> found = TokenCheck.of(ring, site, clock);
+    found.replaceAll((node, one) -> needsToken(ring, node) ? one : ofUnusedNode(one));
     return found;
   }
 

@@ -1,13 +1,18 @@
 package io.countersign.deploy.doctor.internal;
 
 import io.countersign.admin.internal.site.UnitReport;
+import io.countersign.coordinator.internal.assessment.Cures;
 import io.countersign.coordinator.internal.assessment.Rebuilding;
+import io.countersign.coordinator.internal.assessment.Restoring;
+import io.countersign.coordinator.internal.assessment.Safeguards;
+import io.countersign.coordinator.internal.assessment.Stage;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.SystemPlace;
-import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.engine.internal.token.Protection;
+import io.countersign.protocol.engine.internal.token.TokenProblem;
 import io.countersign.protocol.evidence.Ring;
-import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.internal.node.DeviceToken;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,17 +23,18 @@ import java.util.Optional;
  * Builds the commands that {@code doctor} advises for a site's node whose files are outdated,
  * rolled back or lost.
  */
-record HostCures(Ring ring, RingFolder.NodeFolder node) {
+record HostCures(Ring ring, RingFolder folder, String node) {
   private static final String IF_CURRENT =
       "an administrator's 'countersign backup list' shows its backup as current";
+  private static final String IF_STALE = "that backup is stale, or no file of it is left";
   private static final Step WELCOME = Step.run("node", "welcome").at("administrator");
 
   private Step systemctl(String verb) {
-    return Step.system("systemctl", verb, UnitReport.NODE + node.name()).at(node.name());
+    return Step.system("systemctl", verb, UnitReport.NODE + node).at(node);
   }
 
   private Step here(List<String> words) {
-    return Step.run(words.toArray(String[]::new)).asRoot().at(node.name());
+    return Step.run(words.toArray(String[]::new)).asRoot().at(node);
   }
 
   List<Step> catchUp() {
@@ -41,9 +47,53 @@ record HostCures(Ring ring, RingFolder.NodeFolder node) {
    * else give it new keys.
    */
   List<Step> replaceFiles() {
+    Safeguards kept =
+        safeguards(
+            folder.nodeNames().stream()
+                .filter(one -> Files.exists(folder.node(one).path().resolve(Protection.FILE)))
+                .toList(),
+            DeviceToken.UNKNOWN);
+    List<Step> steps = new ArrayList<>();
+    moveAside().forEach(step -> steps.add(step.in(Stage.REPAIR)));
+    List<Step> rebuild = Rebuilding.steps(kept, node);
+    if (rebuild.isEmpty()) {
+      rebuild = List.of(Cures.REVIEW);
+    }
+    if (kept.backup(node).isEmpty()) {
+      steps.addAll(rebuild);
+      return steps;
+    }
+    // This host may have missed a refresh, and has no current receipts.
+    new Restoring(kept)
+        .afterLoss(node, other -> !Files.exists(folder.node(other).path()))
+        .forEach(step -> steps.add(step.given(IF_CURRENT)));
+    rebuild.forEach(step -> steps.add(step.onlyIf(IF_STALE).in(Stage.FALLBACK)));
+    return steps;
+  }
+
+  /**
+   * Returns the steps for nodes whose token is lost. A device without a backup is left running,
+   * because only the ring knows whether its open shares are needed.
+   */
+  List<Step> afterTokenLoss(List<String> nodes) {
+    Safeguards kept = safeguards(nodes, DeviceToken.label(TokenProblem.REPLACED));
+    if (kept.backup(node).isEmpty()) {
+      return ring.keysOf(node).isEmpty() ? replaceFiles() : List.of(Cures.REVIEW);
+    }
+    return new Restoring(kept).inPlace(node, nodes::contains);
+  }
+
+  private Safeguards safeguards(List<String> withToken, String state) {
+    return new Safeguards(
+        ring,
+        withToken.stream().map(one -> Safeguards.token(one, state)).toList(),
+        Optional.empty());
+  }
+
+  private List<Step> moveAside() {
     List<Step> steps = new ArrayList<>(List.of(systemctl("stop")));
-    if (Files.exists(node.path())) {
-      Path aside = node.path().resolve("../../" + node.name() + ".old").normalize();
+    if (Files.exists(folder.node(node).path())) {
+      Path aside = folder.node(node).path().resolve("../../" + node + ".old").normalize();
       steps.add(
           Step.system(
                   "runuser",
@@ -53,55 +103,11 @@ record HostCures(Ring ring, RingFolder.NodeFolder node) {
                   "mv",
                   "-T",
                   "--backup=numbered",
-                  node.path().toString(),
+                  folder.node(node).path().toString(),
                   aside.toString())
-              .at(node.name()));
+              .at(node));
     }
-    List<Step> rebuild = Rebuilding.steps(ring, node.name());
-    if (rebuild.isEmpty()) {
-      rebuild = List.of(Step.run("status").at("administrator"));
-    }
-    Optional<CopyState> backup =
-        CopyState.best(ring).stream()
-            .filter(
-                copy ->
-                    copy.party().equals(node.name())
-                        && copy.kind().equals(Custody.Copy.BACKUP)
-                        && copy.restorable())
-            .findFirst();
-    // This host may have missed a refresh, and has no current receipts.
-    backup.map(this::restore).orElse(List.of()).forEach(step -> steps.add(step.onlyIf(IF_CURRENT)));
-    rebuild.forEach(
-        step ->
-            steps.add(
-                backup.isPresent()
-                    ? step.onlyIf("that backup is stale, or no file of it is left")
-                    : step));
-    return steps;
-  }
 
-  private List<Step> restore(CopyState backup) {
-    List<String> words =
-        new ArrayList<>(
-            List.of(
-                "backup",
-                "restore",
-                "FILE",
-                "--welcome",
-                ring.name() + ".welcome",
-                "--fingerprint",
-                ring.genesis().hex()));
-    List<Step> steps = new ArrayList<>(List.of(WELCOME, here(words)));
-    for (String custodian :
-        backup.custodians().stream()
-            .filter(one -> !backup.formerCards().contains(one))
-            .limit(backup.need())
-            .toList()) {
-      steps.add(Step.run("backup", "release", "restore.request", "--card", "CARD").at(custodian));
-      words.addAll(List.of("--piece", custodian + ".piece"));
-    }
-    steps.add(here(words));
-    steps.add(Step.run("backup", "restore", "confirm", "TICKET").administered());
     return steps;
   }
 }

@@ -60,7 +60,7 @@ final class HostedNode {
     party = ring.party(name).orElseThrow();
     unit = host.report().of(name);
     findings = new UnitFindings(Wording.subject(party), unit);
-    cures = new HostCures(ring, files);
+    cures = new HostCures(ring, folder, files.name());
   }
 
   /**

@@ -2,6 +2,7 @@ package io.countersign.deploy.doctor.internal;
 
 import io.countersign.admin.internal.backup.ReceiptExchange;
 import io.countersign.admin.internal.change.UnfinishedChange;
+import io.countersign.admin.internal.ring.KnownSafeguards;
 import io.countersign.admin.internal.session.RequesterFiles;
 import io.countersign.admin.internal.survey.RingFacts;
 import io.countersign.coordinator.internal.assessment.Assessment;
@@ -80,7 +81,8 @@ record RequesterCheck(List<Diagnosis> parts, Assessment assessment) {
             facts = facts.with(new ReceiptExchange(folder, keys.ring()).read(api));
           }
           parts.addAll(HeldKeysCheck.of(keys.ring()));
-          Assessment found = Assessment.of(facts);
+          Assessment found =
+              Assessment.of(facts, new KnownSafeguards(folder, keys.ring()).tokens(facts));
           return new RequesterCheck(
               parts,
               facts.reports().isPresent() ? UnfinishedChange.addTo(found, folder, api) : found);

@@ -1,8 +1,8 @@
 package io.countersign.deploy.doctor.internal;
 
 import io.countersign.admin.internal.host.RingHome;
+import io.countersign.coordinator.internal.assessment.Cures;
 import io.countersign.coordinator.internal.assessment.Finding;
-import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.coordinator.internal.assessment.TokenTrouble;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
@@ -27,8 +27,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
@@ -40,12 +43,25 @@ final class TokenCheck {
 
   private TokenCheck() {}
 
+  private record Failure(Ring ring, Role role, TokenProblem problem, String detail) {}
+
   /**
-   * Returns the problem of a node's token, if it has one.
+   * Returns the problems of the nodes' tokens, by node. Nodes with the same problem share one
+   * restore.
    *
-   * @param site true if systemd runs the node
+   * @param site true if systemd runs the nodes
    */
-  static Optional<Finding> of(RingFolder.NodeFolder node, boolean site, Clock clock) {
+  static Map<String, Finding> of(RingFolder folder, boolean site, Clock clock) {
+    Map<String, Failure> failures = new TreeMap<>();
+    folder
+        .nodeNames()
+        .forEach(node -> check(folder.node(node), clock).ifPresent(one -> failures.put(node, one)));
+    Map<String, Finding> found = new TreeMap<>();
+    failures.forEach((node, one) -> found.put(node, finding(folder, node, one, site, failures)));
+    return found;
+  }
+
+  private static Optional<Failure> check(RingFolder.NodeFolder node, Clock clock) {
     try {
       Optional<Protection> protection = Protection.of(node.path());
       if (protection.isEmpty()) {
@@ -55,13 +71,13 @@ final class TokenCheck {
       try {
         protection.get().check();
       } catch (TokenException e) {
-        return Optional.of(finding(node, site, e.problem(), " (" + e.getMessage() + ")"));
+        return Optional.of(failure(node, e.problem(), " (" + e.getMessage() + ")"));
       }
       Duration took = Duration.between(start, clock.instant());
       return took.compareTo(SLOW) < 0
           ? Optional.empty()
           : Optional.of(
-              finding(node, site, TokenProblem.SLOW, " (a call took " + took.toSeconds() + " s)"));
+              failure(node, TokenProblem.SLOW, " (a call took " + took.toSeconds() + " s)"));
     } catch (IOException | ConfigException | EvidenceException e) {
       return Optional.empty(); // NodeCheck reports damaged files.
     }
@@ -100,18 +116,29 @@ final class TokenCheck {
     }
   }
 
-  private static Finding finding(
-      RingFolder.NodeFolder node, boolean site, TokenProblem problem, String detail)
+  private static Failure failure(RingFolder.NodeFolder node, TokenProblem problem, String detail)
       throws IOException {
     NodeConfig config = NodeConfigReader.read(node.config());
-    Ring ring = RingHome.ringOf(config);
-    return new TokenTrouble(ring, node.name(), problem)
+    return new Failure(RingHome.ringOf(config), config.role(), problem, detail);
+  }
+
+  private static Finding finding(
+      RingFolder folder, String node, Failure own, boolean site, Map<String, Failure> all) {
+    // An unused node may have old records.
+    Ring ring =
+        all.values().stream()
+            .map(Failure::ring)
+            .max(Comparator.comparingLong(Ring::sequence))
+            .orElseThrow();
+    List<String> alike =
+        all.entrySet().stream()
+            .filter(one -> one.getValue().problem() == own.problem())
+            .map(Map.Entry::getKey)
+            .toList();
+    return new TokenTrouble(ring, node, own.problem())
         .finding(
-            (config.role() == Role.DEVICE ? "device " : "approvers' node ") + node.name(),
-            detail,
-            site
-                ? new HostCures(ring, node).replaceFiles()
-                : List.of(
-                    Step.byHand("restore or replace the node, as docs/operate/recovery.md says")));
+            (own.role() == Role.DEVICE ? "device " : "approvers' node ") + node,
+            own.detail(),
+            site ? new HostCures(ring, folder, node).afterTokenLoss(alike) : List.of(Cures.REVIEW));
   }
 }

@@ -73,7 +73,7 @@ class TokenCheckIT {
           .as(name)
           .isTrue();
     }
-    assertThat(TokenCheck.of(ring.node("fra"), false, clock)).isEmpty();
+    assertThat(TokenCheck.of(ring, false, clock)).isEmpty();
 
     Path node = ring.node("fra").path();
     assertThat(TokenCheck.files(node)).map(Diagnosis::verdict).contains(Diagnosis.Verdict.GOOD);
@@ -86,7 +86,7 @@ class TokenCheckIT {
     assertThat(found.verdict(found.hosted().get(0))).isEqualTo(Diagnosis.Verdict.WRONG);
 
     SoftToken.in(hsm);
-    assertThat(TokenCheck.of(ring.node("fra"), true, clock))
+    assertThat(TokenCheck.of(ring, true, clock).values())
         .map(Finding::cause)
         .contains("token-replaced");
   }

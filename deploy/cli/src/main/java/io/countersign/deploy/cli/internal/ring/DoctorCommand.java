@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.ring;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.session.Proposer;
+import io.countersign.coordinator.internal.assessment.CurePlan;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.ProposerOptions;
@@ -55,7 +56,8 @@ public final class DoctorCommand implements Callable<Integer> {
     if (options.json()) {
       Console.json(
           Json.read("diagnosis", Json.write(whole), ObjectNode.class)
-              .putPOJO("findings", found.findings()));
+              .putPOJO("findings", found.findings())
+              .putPOJO("plan", CurePlan.of(found.findings())));
     } else {
       boolean open =
           exit(whole.verdict()) == ExitCode.DONE
@@ -63,7 +65,7 @@ public final class DoctorCommand implements Callable<Integer> {
       Console.print(whole.subject() + ": " + (open ? "not fully checked" : word(whole)));
       List<String> lines = lines(found.machine(), all);
       lines.subList(1, lines.size()).forEach(Console::print);
-      found.findings().forEach(one -> FindingText.lines(one).forEach(Console::print));
+      FindingText.withPlan(found.findings()).forEach(Console::print);
     }
     return exit(whole.verdict()).code();
   }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.coordinator.internal.assessment.CurePlan;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Step;
 import java.util.ArrayList;
@@ -16,8 +17,30 @@ public final class FindingText {
       return List.of(head + finding.sentence());
     }
     List<String> lines = new ArrayList<>(List.of(head + finding.text()));
+    lines.addAll(steps(finding.cure()));
+    return lines;
+  }
+
+  /** Returns the findings, and then the plan if a fault's cure must be ordered among others. */
+  public static List<String> withPlan(List<Finding> findings) {
+    List<String> lines = new ArrayList<>();
+    findings.forEach(one -> lines.addAll(lines(one)));
+    if (findings.stream().filter(one -> !one.cure().isEmpty()).count() > 1
+        && findings.stream().anyMatch(one -> one.state().isFault())) {
+      lines.add(
+          0,
+          "There are several findings: follow the PLAN below them, which puts their steps in a safe order.");
+      lines.add(
+          "PLAN: take these steps in place of those above, in this order; if one fails, stop and ask again");
+      lines.addAll(steps(CurePlan.of(findings)));
+    }
+    return lines;
+  }
+
+  private static List<String> steps(List<Step> steps) {
+    List<String> lines = new ArrayList<>();
     String condition = "";
-    for (Step step : finding.cure()) {
+    for (Step step : steps) {
       if (!step.condition().equals(condition)) {
         condition = step.condition();
         lines.add(condition.isEmpty() ? "  then:" : "  if " + condition + ":");

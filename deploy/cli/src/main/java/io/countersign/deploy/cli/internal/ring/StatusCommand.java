@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.ring;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.ring.KnownSafeguards;
 import io.countersign.admin.internal.ring.NodeHost;
 import io.countersign.admin.internal.ring.RingStatus;
 import io.countersign.admin.internal.session.Proposer;
@@ -9,6 +10,7 @@ import io.countersign.admin.internal.session.Session;
 import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.PartyState;
+import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.PlainArguments;
 import io.countersign.deploy.cli.internal.options.PlainCommand;
@@ -79,7 +81,11 @@ public final class StatusCommand implements PlainCommand {
           throw e;
         }
         Optional<Assessment> own = session.isByCard() ? Optional.empty() : lostRequester();
-        return unanswered(e, own.orElseGet(() -> Assessment.unanswered(session.ring())));
+        return unanswered(
+            e,
+            own.orElseGet(
+                () ->
+                    Assessment.unanswered(new KnownSafeguards(folder, session.ring()).offline())));
       }
       if (options.json()) {
         Console.json(found.json());
@@ -98,22 +104,25 @@ public final class StatusCommand implements PlainCommand {
 
   private int unanswered(RuntimeException failure, Assessment known) {
     int exit = FailureHandler.end(failure);
-    known.findings().forEach(one -> FindingText.lines(one).forEach(Console::say));
+    FindingText.withPlan(known.findings()).forEach(Console::say);
     if (options.json()) {
       Console.json(
           new Unanswered(
-              exit, String.valueOf(failure.getMessage()), known.parties(), known.findings()));
+              exit,
+              String.valueOf(failure.getMessage()),
+              known.parties(),
+              known.findings(),
+              known.plan()));
     }
     return exit;
   }
 
   /** The JSON of any failure, with what the stored records tell. */
-  record Unanswered(int exit, String error, List<PartyState> parties, List<Finding> findings) {}
+  record Unanswered(
+      int exit, String error, List<PartyState> parties, List<Finding> findings, List<Step> plan) {}
 
   private static List<String> findings(RingStatus found) {
-    return found.assessment().findings().stream()
-        .flatMap(one -> FindingText.lines(one).stream())
-        .toList();
+    return FindingText.withPlan(found.assessment().findings());
   }
 
   private void print(RingStatus found, Session session) throws InterruptedException {
