@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.change.AffectedKeys;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -98,8 +99,14 @@ public final class Costs {
             .distinct()
             .filter(party -> epochs.stream().anyMatch(epoch -> epoch.indexOf(party).isPresent()))
             .toList();
-    return " Backups, standbys and disk images keep their shares, and those of %d devices can still sign: destroy them%s."
+    boolean follows =
+        ring.policy().custody().copies().stream()
+            .anyMatch(copy -> RenewingBackups.follows(copy) && devices.contains(copy.party()));
+    return " %s and disk images keep their shares, and those of %d devices can still sign: destroy them%s."
         .formatted(
+            follows
+                ? "Renewing backups and hot standbys lose the key within minutes. Append-only stores until they are pruned, single backups, cold standbys"
+                : "Backups, standbys",
             key.record().threshold(),
             devices.isEmpty()
                 ? ", if any exist"

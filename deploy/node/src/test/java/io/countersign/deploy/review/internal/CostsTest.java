@@ -89,7 +89,12 @@ class CostsTest {
   void aDeletionNamesTheBackupsThatKeepShares() {
     people.take(ring, copy(Custody.Copy.BACKUP, "ada", "bo"));
     assertThat(texts(change().deleteKey("main")).get(0))
-        .contains("those of 2 devices can still sign", "backups of device-1");
+        .contains("those of 2 devices can still sign", "backups of device-1")
+        .doesNotContain("lose the key");
+
+    var hot = CopyEntries.hot(ring, "device-1", people.enrol("spare"));
+    people.take(ring, change().custody(all -> all.with(hot)));
+    assertThat(texts(change().deleteKey("main")).get(0)).contains("hot standbys lose the key");
   }
 
   @Test
