@@ -10,7 +10,9 @@ import io.countersign.protocol.internal.unlock.Keepers;
 import io.countersign.protocol.thresholdrsa.Enc;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.security.cert.X509Certificate;
+import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Drafts the entries by which a record lists copies. */
 public final class CopyEntries {
@@ -30,14 +32,18 @@ public final class CopyEntries {
     Custody.Copy content =
         new Custody.Copy(
             "", party.name(), kind, need, custodians, KeyEpochs.keyIds(ring, party.name()), locks);
+    return identified(party, content);
+  }
+
+  private static Custody.Copy identified(Ring.Party party, Custody.Copy content) {
     return new Custody.Copy(
         id(content, party, party.tls()),
         party.name(),
-        kind,
-        need,
-        custodians,
+        content.kind(),
+        content.need(),
+        content.custodians(),
         content.keyIds(),
-        locks);
+        content.locks());
   }
 
   /** Drafts a hot standby, or returns the listed one of that enrolment. */
@@ -86,10 +92,84 @@ public final class CopyEntries {
    * changes with the node's keys, shares, locks, custodians and restores.
    */
   public static String contentTag(Ring sealedAt, Custody.Copy copy) {
-    return "/"
-        + sealedAt(sealedAt, copy).id()
-        + "/"
-        + HotStandbys.restores(sealedAt, copy.party()).size();
+    return tag(sealedAt, sealedAt(sealedAt, copy));
+  }
+
+  /**
+   * Returns the tag for a receipt of an earlier file. It is the present tag while the file still
+   * restores the node, as after a change of cards that leaves enough of them.
+   */
+  public static String contentTag(Ring now, Ring sealedAt, Custody.Copy copy) {
+    boolean restores =
+        CopyState.of(now, sealedAt(sealedAt, copy)).restorable()
+            && HotStandbys.restores(now, copy.party())
+                .equals(HotStandbys.restores(sealedAt, copy.party()));
+    return contentTag(restores ? now : sealedAt, copy);
+  }
+
+  private static String tag(Ring ring, Custody.Copy held) {
+    return "/" + held.id() + "/" + HotStandbys.restores(ring, held.party()).size();
+  }
+
+  /**
+   * Returns the present tag, and then those of files that still restore the node, from before one
+   * person or all of them left. A host that is down cannot confirm its file again.
+   */
+  static Stream<String> restoringTags(Ring ring, Custody.Copy copy) {
+    Custody.Copy held = sealedAt(ring, copy);
+    List<String> left =
+        Stream.concat(
+                copy.custodians().stream()
+                    .filter(one -> CopyState.hasLeft(ring, one))
+                    .map(Custody.Custodian::name),
+                ring.agentsOf(copy.party()).stream().filter(ring::revokes).map(Ring.Agent::name))
+            .distinct()
+            .toList();
+    Stream<Custody.Copy> earlier =
+        Stream.concat(left.stream().map(List::of), Stream.of(left))
+            .map(names -> beforeLeaving(ring, copy, held, names))
+            .filter(was -> CopyState.of(ring, was).restorable());
+    return Stream.concat(Stream.of(held), earlier).map(one -> tag(ring, one));
+  }
+
+  private static Custody.Copy beforeLeaving(
+      Ring ring, Custody.Copy copy, Custody.Copy held, List<String> names) {
+    return identified(
+        ring.party(copy.party()).orElseThrow(),
+        new Custody.Copy(
+            "",
+            copy.party(),
+            held.kind(),
+            held.need(),
+            copy.custodians().stream()
+                .filter(one -> held.custodians().contains(one) || names.contains(one.name()))
+                .toList(),
+            held.keyIds(),
+            held.locks().stream()
+                .map(lock -> lockWith(ring, lock.key(), copy.party(), names))
+                .toList()));
+  }
+
+  private static Custody.Lock lockWith(Ring ring, String key, String device, List<String> names) {
+    Keepers present = Keepers.of(ring, key, device);
+    Stream<Keepers.Keeper> former =
+        ring.agentsOf(device, key).stream()
+            .map(Ring.Agent::name)
+            .filter(names::contains)
+            .flatMap(name -> ring.policy().person(name).stream())
+            .map(
+                person ->
+                    new Keepers.Keeper(
+                        person.name(),
+                        Octets.ofHex(Enrolment.verified(person.enrolment()).agreementKey())));
+    return lock(
+        key,
+        new Keepers(
+            present.need(),
+            Stream.concat(present.cards().stream(), former)
+                .distinct()
+                .sorted(Comparator.comparing(Keepers.Keeper::name))
+                .toList()));
   }
 
   /** Returns what a file of a copy holds if it is sealed at this record, as a cold copy's entry. */

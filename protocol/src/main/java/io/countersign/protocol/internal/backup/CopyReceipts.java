@@ -92,16 +92,26 @@ public final class CopyReceipts {
     return latest(copy, "");
   }
 
-  /** As {@link #lastRenewed}, for a file with the node's present content. */
+  /** As {@link #lastRenewed}, for a file that would restore the node. */
   public Optional<Instant> current(Ring ring, Custody.Copy copy) {
-    return latest(copy, CopyEntries.contentTag(ring, copy));
+    return CopyEntries.restoringTags(ring, copy)
+        .flatMap(tag -> latest(copy, tag).stream())
+        .findFirst();
   }
 
   /** Returns the last receipt that a copy's own party signed. */
   public Optional<CopyReceipt> own(Custody.Copy copy) {
+    return signedByParty(copy).map(Signed::says);
+  }
+
+  /** As {@link #own}, as a compact JWS. */
+  public Optional<String> ownText(Custody.Copy copy) {
+    return signedByParty(copy).map(Signed::text);
+  }
+
+  private Optional<Signed> signedByParty(Custody.Copy copy) {
     return all.stream()
-        .map(Signed::says)
-        .filter(one -> one.copy().equals(copy.id()) && one.signer().equals(copy.party()))
+        .filter(one -> one.says.copy().equals(copy.id()) && one.says.signer().equals(copy.party()))
         .findFirst();
   }
 
@@ -117,7 +127,9 @@ public final class CopyReceipts {
   public boolean isOnHost(Ring ring, String node) {
     return RenewingBackups.of(ring, node)
         .filter(copy -> CopyState.of(ring, copy).restorable())
-        .filter(copy -> report(ring, node).onHost().equals(CopyEntries.contentTag(ring, copy)))
+        .filter(
+            copy ->
+                CopyEntries.restoringTags(ring, copy).anyMatch(report(ring, node).onHost()::equals))
         .isPresent();
   }
 

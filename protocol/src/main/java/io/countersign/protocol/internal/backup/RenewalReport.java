@@ -1,7 +1,9 @@
 package io.countersign.protocol.internal.backup;
 
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,6 +53,22 @@ public record RenewalReport(String onHost, Set<Condition> conditions, String sto
   public String text() {
     return Stream.concat(Stream.of(onHost), conditions.stream().sorted().map(Condition::name))
         .collect(Collectors.joining(",", "", ";" + stored));
+  }
+
+  /**
+   * Returns the time for this report's receipt. Readers take it for the time at which the file was
+   * stored, so without a new file it is only just late enough to replace the last receipt.
+   */
+  public Instant timeAfter(Optional<CopyReceipt> last, Instant now) {
+    long next = last.map(one -> one.time() + 1).orElse(0L);
+    boolean isNew =
+        !stored.isEmpty()
+            && last.filter(one -> parse(one.file()).fingerprint().equals(fingerprint())).isEmpty();
+    return Instant.ofEpochSecond(isNew ? Math.max(next, now.getEpochSecond()) : next);
+  }
+
+  private String fingerprint() {
+    return stored.split("/", -1)[0];
   }
 
   public boolean has(Condition condition) {

@@ -27,6 +27,7 @@ import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyReceipt;
 import io.countersign.protocol.internal.backup.CopyReceipts;
+import io.countersign.protocol.internal.backup.RenewalReport;
 import io.countersign.protocol.internal.record.RingSites;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
@@ -113,32 +114,44 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
   }
 
   /**
-   * Signs and delivers a node's receipt for a file that it has read back from another host.
+   * Delivers a node's receipt for its renewing backup.
    *
    * @throws AdminException if no coordinator takes the receipt
    */
-  void confirmRenewed(BackupFile file) throws IOException, InterruptedException {
-    Ring.Party node = Parties.require(ring, file.header().party());
-    List<String> receipt;
-    try (NodeKeys keys = NodeKeys.open(Parties.sources(folder, node), Clock.systemUTC())) {
-      receipt =
-          List.of(
-              CopyReceipt.sign(
-                  ring,
-                  file.header().copy(),
-                  tagged(file),
-                  node.name(),
-                  keys.identity(),
-                  Instant.now()));
-    }
-    CopyReceipts unused = keep(receipt);
-    Optional<String> failure = send(receipt, coordinators());
+  void confirmRenewed(Custody.Copy copy, RenewalReport report)
+      throws IOException, InterruptedException {
+    Optional<String> failure = send(List.of(keepRenewed(copy, report)), coordinators());
     if (failure.isPresent()) {
       throw new AdminException(
           Reason.LOCAL,
           "the file is in the store, but no coordinator took its receipt (%s): let this host reach the coordinator's API"
               .formatted(failure.get()));
     }
+  }
+
+  /** Returns the receipt for a report. An unchanged one needs no key, and so no token. */
+  String keepRenewed(Custody.Copy copy, RenewalReport report) {
+    CopyReceipts known = kept();
+    if (known.own(copy).filter(last -> last.file().equals(report.text())).isEmpty()) {
+      Ring.Party node = Parties.require(ring, copy.party());
+      try (NodeKeys keys = NodeKeys.open(Parties.sources(folder, node), Clock.systemUTC())) {
+        Instant time = report.timeAfter(known.own(copy), Instant.now());
+        known =
+            keep(
+                List.of(
+                    CopyReceipt.sign(
+                        ring, copy.id(), report.text(), node.name(), keys.identity(), time)));
+      }
+    }
+    return known
+        .ownText(copy)
+        .orElseThrow(
+            () ->
+                new AdminException(
+                    Reason.LOCAL,
+                    "the record does not list this host's identity key of "
+                        + copy.party()
+                        + ": see 'countersign status'"));
   }
 
   /** Tells a coordinator that a hot standby could take over with this file. Returns any failure. */
@@ -160,7 +173,7 @@ public record ReceiptExchange(RingFolder folder, Ring ring) {
 
   private String tagged(BackupFile file) {
     Custody.Copy copy = ring.policy().custody().copy(file.header().copy()).orElseThrow();
-    return file.fingerprint() + CopyEntries.contentTag(KnownRing.sealedAt(file), copy);
+    return file.fingerprint() + CopyEntries.contentTag(ring, KnownRing.sealedAt(file), copy);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.backup;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.host.KeptReceipts;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.host.SiteApprovers;
 import io.countersign.admin.internal.host.UnitCalls;
@@ -13,6 +14,7 @@ import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.coordinator.internal.assessment.StoreFindings;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.local.PrivateFiles;
@@ -30,6 +32,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Sets up, runs and checks the process that renews the backups of this machine's nodes. */
 public final class Renewal {
@@ -157,7 +160,7 @@ public final class Renewal {
             folder,
             Path.of(settings.output()),
             new BackupStore(settings.via()),
-            (ring, file) -> new ReceiptExchange(folder, ring).confirmRenewed(file),
+            (ring, copy, state) -> new ReceiptExchange(folder, ring).confirmRenewed(copy, state),
             listener);
     try (ProcessLock held = report.begin()) {
       Objects.requireNonNull(held);
@@ -190,19 +193,26 @@ public final class Renewal {
     }
   }
 
-  /** Returns a finding if this machine should renew backups, and does not. */
+  /**
+   * Returns a finding if this machine should renew backups, and does not; or else advice on its
+   * store.
+   */
   public static Optional<Finding> finding(RingFolder folder) {
     if (folder.nodeNames().isEmpty()) {
       return Optional.empty();
     }
     try {
-      return finding(folder, SiteApprovers.in(folder).ring());
+      Ring ring = SiteApprovers.in(folder).ring();
+      return finding(folder, ring).or(() -> reported(folder, ring).stream().findFirst());
     } catch (IOException | AdminException | ConfigException | EvidenceException damagedNode) {
       return Optional.empty(); // The checks of the node's files name the damage.
     }
   }
 
-  /** Like {@link #finding(RingFolder)}, for a caller that has the newest records. */
+  /**
+   * Like {@link #finding(RingFolder)}, without the advice, for a caller that has the newest
+   * records.
+   */
   public static Optional<Finding> finding(RingFolder folder, Ring ring) {
     return Renewer.nodes(folder, ring).stream()
         .findFirst()
@@ -227,6 +237,16 @@ public final class Renewal {
                     SUBJECT,
                     State.NEEDS_STEP,
                     problem,
-                    List.of(Cures.at(ring, node, step))));
+                    Stream.concat(
+                            reported(folder, ring).stream()
+                                .filter(one -> one.has(FindingCause.BACKUP_STORE_FAILING))
+                                .flatMap(one -> one.cure().stream()),
+                            Stream.of(Cures.at(ring, node, step)))
+                        .toList()));
+  }
+
+  private static List<Finding> reported(RingFolder folder, Ring ring) {
+    return new StoreFindings(ring, new KeptReceipts(folder, ring).read())
+        .of(Renewer.nodes(folder, ring));
   }
 }

@@ -228,6 +228,7 @@ public final class Sealer {
             || content.wasArchivedMeanwhile()) {
           return Optional.empty();
         }
+        shares.requireIntact(new LockCheck(folder, party.name()), ring.keysOf(party.name()));
         shares.require(party.name(), ring.keysOf(party.name()));
         shares.requireLocks(held, ring.keysOf(party.name()));
         written = BackupFile.read(staged.path());
@@ -243,6 +244,8 @@ public final class Sealer {
               CopyReceipt.sign(
                   ring, copy.id(), written.fingerprint(), party.name(), keys.identity(), now));
         }
+      } finally {
+        shares.forget();
       }
       store.ifPresent(one -> one.savedIn(copy.id(), listener));
       listener.progress(

@@ -100,6 +100,15 @@ final class ShareCheck implements Archive.Visitor {
         .allMatch(id -> lock.contains("-" + id.substring(0, ID_DIGITS) + ".share"));
   }
 
+  /** Refuses a damaged lock. */
+  void requireIntact(LockCheck check, List<Ring.KeySet> keys) {
+    for (Ring.KeySet key : keys) {
+      Optional.ofNullable(locks.get(PartyContent.SHARES + "/" + key.name() + LOCK))
+          .ifPresent(text -> check.require(key, text.getBytes(StandardCharsets.UTF_8)));
+    }
+    check.remember();
+  }
+
   /** Refuses a lock other than the one that the record lists, by which the copy is judged later. */
   void requireLocks(Custody.Copy copy, List<Ring.KeySet> keys) {
     for (Ring.KeySet key : keys) {
@@ -156,10 +165,31 @@ final class ShareCheck implements Archive.Visitor {
                   .formatted(key.name(), isLocked(key) ? "its lock opens, and " : ""));
         }
       }
+      if (vaults.isEmpty()) {
+        requirePassphrase(device, keys, secret);
+      }
       return lines;
     } finally {
       vaults.forEach(VaultKey::close);
       forget();
+    }
+  }
+
+  /** Tests the passphrase of a device whose shares are all locked. */
+  private void requirePassphrase(String device, List<Ring.KeySet> keys, Passphrase secret) {
+    try {
+      keys.stream()
+          .flatMap(key -> lock(key).stream())
+          .map(LockFile::sample)
+          .filter(sample -> sample.length() > 0)
+          .findFirst()
+          .ifPresent(
+              sample -> ShareSealing.vaultOf(sample.toByteArray(), secret, Engines.best()).close());
+    } catch (ShareFileException e) {
+      throw new AdminException(
+          Reason.INTEGRITY,
+          "the passphrase of %s does not fit its locked shares (%s): keep the earlier backup, and run 'countersign doctor' on its machine"
+              .formatted(device, e.getMessage()));
     }
   }
 

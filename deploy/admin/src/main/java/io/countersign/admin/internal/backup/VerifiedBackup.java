@@ -120,13 +120,7 @@ public record VerifiedBackup(
    * name.
    */
   private static String pruneCommand(BackupFile file) throws IOException {
-    BackupHeader header = file.header();
-    return "countersign-store prune %s-%.8s-%s-r%s.backup %s"
-        .formatted(
-            header.party(),
-            header.fingerprint(),
-            Sealer.time(header),
-            header.record(),
-            BackupStore.sha256(file.path()));
+    return "countersign-store prune %s %s"
+        .formatted(RenewedFile.name(file.header()), BackupStore.sha256(file.path()));
   }
 }

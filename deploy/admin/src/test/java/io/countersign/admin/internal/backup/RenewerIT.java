@@ -22,6 +22,8 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
+import io.countersign.protocol.internal.backup.RenewalReport;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
@@ -55,6 +57,7 @@ class RenewerIT {
   private final TestPeople people = new TestPeople(MADE);
   private final List<String> records = new ArrayList<>(List.of(MADE.text()));
   private final List<BackupFile> confirmed = new ArrayList<>();
+  private final List<RenewalReport> reports = new ArrayList<>();
 
   @BeforeEach
   void installTheNode() throws IOException {
@@ -106,8 +109,19 @@ class RenewerIT {
         folder(),
         home.resolve("out"),
         new BackupStore("sh " + home.resolve("store.sh")),
-        (known, file) -> confirmed.add(file),
+        (known, copy, report) -> note(report),
         Listener.SILENT);
+  }
+
+  private void note(RenewalReport report) throws IOException {
+    reports.add(report);
+    for (String name : files(home.resolve("out"))) {
+      BackupFile file = BackupFile.read(home.resolve("out").resolve(name));
+      if (report.stored().startsWith(file.fingerprint())
+          && confirmed.stream().noneMatch(one -> one.path().equals(file.path()))) {
+        confirmed.add(file);
+      }
+    }
   }
 
   private static List<String> files(Path directory) throws IOException {
@@ -130,6 +144,9 @@ class RenewerIT {
     assertThat(renewer.renew(ring, NOW)).isEmpty();
     assertThat(renewer.renew(ring, NOW.plusSeconds(3600))).isEmpty();
     assertThat(confirmed).hasSize(1);
+    assertThat(reports)
+        .as("repeated for a restored coordinator")
+        .containsExactly(reports.get(0), reports.get(0));
 
     assertThat(renewer.renew(ring, TOMORROW)).isEmpty();
     assertThat(renewer().renew(ring, TOMORROW)).as("after a restart").isEmpty();
@@ -146,7 +163,7 @@ class RenewerIT {
       value = {
         "*uname*) eval $1;; # stays on this host",
         "cat*) $1 | head -c 100;; # came back changed",
-        "ls) ls | sed s/-r/-r9/;; # rolled back"
+        "*stat*) set -f; eval $1 | sed 'p;s/-r/-r9/';; # rolled back"
       })
   void aFaultyStoreGetsNoReceiptAndNothingIsDeleted(String fault, String problem) throws Exception {
     Renewer renewer = renewer();
@@ -174,7 +191,7 @@ class RenewerIT {
             + ".service;; # coordinator's host",
         "umask*) echo disk full >&2; exit 1;; # exits with 1 (disk full)",
         "cat*) $1; yes;; # came back changed",
-        "ls) yes;; # longer than 1 MiB"
+        "*stat*) yes;; # longer than 1 MiB"
       })
   @Tag("slow")
   void aStoreWithAnyOtherFaultGetsNoReceipt(String fault, String problem) throws Exception {
@@ -267,7 +284,10 @@ class RenewerIT {
     assertThat(kept.confirmsCopyOf(NODE)).isFalse();
 
     assertThat(renewer().renew(ring, NOW)).isEmpty();
-    assertThatThrownBy(() -> new ReceiptExchange(folder(), ring).confirmRenewed(confirmed.get(0)))
+    assertThatThrownBy(
+            () ->
+                new ReceiptExchange(folder(), ring)
+                    .confirmRenewed(RenewingBackups.of(ring, NODE).orElseThrow(), reports.get(0)))
         .hasMessageContaining("no coordinator took");
     assertThat(kept.confirmsCopyOf(NODE)).isTrue();
   }

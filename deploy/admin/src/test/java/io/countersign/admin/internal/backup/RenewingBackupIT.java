@@ -13,6 +13,7 @@ import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyReceipt;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.internal.backup.RenewalReport;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
@@ -25,6 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -155,6 +157,25 @@ class RenewingBackupIT {
     assertThat(KeyEpochs.continuityKey(ring, TestRing.MAIN, DEVICE)).isPresent();
     restore(old);
     assertThat(KeyEpochs.continuityKey(ring, TestRing.MAIN, DEVICE)).isEmpty();
+  }
+
+  @Test
+  void aFailingStoreIsAFindingAndDoesNotMakeTheLastFileYounger() throws IOException {
+    Custody.Copy copy = approve();
+    CopyReceipts before = receipt(copy, epochStart());
+    String tag = CopyEntries.contentTag(ring, copy);
+    var full = new RenewalReport(tag, Set.of(RenewalReport.Condition.STORE_FULL), "ab" + tag);
+    Instant time = full.timeAfter(before.own(copy), epochStart().plus(Duration.ofDays(1)));
+    CopyReceipts after =
+        before.with(
+            ring,
+            List.of(
+                CopyReceipt.sign(
+                    ring, copy.id(), full.text(), DEVICE, MADE.identity(DEVICE), time)));
+
+    assertThat(after.report(ring, DEVICE)).isEqualTo(full);
+    assertThat(after.current(ring, copy)).contains(epochStart().plusSeconds(1));
+    assertThat(findings(after, time)).contains("NEEDS_STEP", "is full", "on its own host");
   }
 
   @Test

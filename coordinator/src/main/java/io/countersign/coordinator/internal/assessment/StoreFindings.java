@@ -1,0 +1,108 @@
+package io.countersign.coordinator.internal.assessment;
+
+import io.countersign.coordinator.internal.assessment.Finding.State;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.backup.CopyReceipts;
+import io.countersign.protocol.internal.backup.RenewalReport.Condition;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Turns the hosts' reports on their renewing backups and stores into findings, faults first. */
+public final class StoreFindings {
+  private static final Step PRUNE =
+      Step.byHand(
+          "prove each node's newest file in the store with 'countersign backup verify FILE --ask --card CARD', and have the store's owner run the 'countersign-store prune' that it prints, which cannot be undone");
+
+  private final Ring ring;
+  private final CopyReceipts receipts;
+
+  public StoreFindings(Ring ring, CopyReceipts receipts) {
+    this.ring = ring;
+    this.receipts = receipts;
+  }
+
+  List<Finding> all() {
+    return of(ring.parties().stream().map(Ring.Party::name).toList());
+  }
+
+  public List<Finding> of(List<String> nodes) {
+    List<Finding> found = new ArrayList<>();
+    for (Condition condition : Condition.values()) {
+      List<String> affected =
+          nodes.stream().filter(node -> receipts.report(ring, node).has(condition)).toList();
+      if (!affected.isEmpty()) {
+        found.add(finding(condition, affected));
+      }
+    }
+    return found;
+  }
+
+  private Finding finding(Condition condition, List<String> nodes) {
+    String names = Wording.list(nodes);
+    return switch (condition) {
+      case STORE_FULL ->
+          failing(
+              nodes,
+              "is full",
+              "have the store's owner make room, or raise the quota of 'countersign-store serve'");
+      case STORE_UNREACHABLE ->
+          failing(
+              nodes, "cannot be reached", "bring the store back, and let each host log in to it");
+      case STORE_FAULTY ->
+          failing(
+              nodes,
+              "fails",
+              "repair the store, whose fault 'countersign doctor' names on each host");
+      case DAMAGED ->
+          Finding.of(
+              FindingCause.BACKUP_SOURCE_DAMAGED,
+              "renewing backups",
+              State.NEEDS_STEP,
+              "a share, lock or log of %s is damaged or missing on disk, so no new backup is written, and the earlier ones stay%s"
+                  .formatted(names, onHost(nodes)),
+              Step.byHand(
+                  "keep %s running; 'countersign doctor' on its host names the damage and the cure"
+                      .formatted(names)));
+      case PLAIN_STORE ->
+          advice(
+              FindingCause.BACKUP_STORE_PLAIN,
+              "whoever takes over the host of %s can also delete its backups in the store"
+                  .formatted(names),
+              Step.byHand(
+                  "have the store's owner install countersign-store, and put restrict,command=\"countersign-store serve\" before each host's key in .ssh/authorized_keys"));
+      case OLD_SHARES ->
+          advice(
+              FindingCause.BACKUP_STORE_UNPRUNED,
+              "earlier shares of %s stay in the append-only store until its owner prunes it, and the custodians' cards of that time still open them"
+                  .formatted(names),
+              PRUNE);
+      case STORE_NEARLY_FULL ->
+          advice(
+              FindingCause.BACKUP_STORE_UNPRUNED,
+              "the store of %s has used most of its quota".formatted(names),
+              PRUNE);
+    };
+  }
+
+  private Finding failing(List<String> nodes, String state, String cure) {
+    return Finding.of(
+        FindingCause.BACKUP_STORE_FAILING,
+        "backup store",
+        State.NEEDS_STEP,
+        "the store of %s %s%s".formatted(Wording.list(nodes), state, onHost(nodes)),
+        Step.byHand(cure + "; renewal then resumes within a minute"));
+  }
+
+  private static Finding advice(FindingCause cause, String text, Step step) {
+    return Finding.of(cause, "backup store", State.ADVICE, text, step);
+  }
+
+  private String onHost(List<String> nodes) {
+    List<String> saved = nodes.stream().filter(node -> receipts.isOnHost(ring, node)).toList();
+    if (saved.isEmpty()) {
+      return "";
+    }
+    return "; a current backup of %s lies on its own host"
+        .formatted(saved.size() > 1 && saved.equals(nodes) ? "each" : Wording.list(saved));
+  }
+}

@@ -1,0 +1,298 @@
+package io.countersign.admin.internal.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.host.KeptReceipts;
+import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.StoreFindings;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
+import io.countersign.deploy.config.RecordFolder;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.RingPlan;
+import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.engine.P256KeyPair;
+import io.countersign.protocol.engine.P256Keys;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.internal.backup.CopyEntries;
+import io.countersign.protocol.internal.backup.CopyReceipts;
+import io.countersign.protocol.internal.unlock.Keepers;
+import io.countersign.protocol.internal.unlock.LockFile;
+import io.countersign.protocol.internal.unlock.UnlockGroup;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.Threshold;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The renewal of a stopped device whose key main is locked, with its receipts and findings. */
+class LockedRenewalIT {
+  private static final String DEVICE = "amber";
+  private static final String KEY = "main";
+
+  @TempDir private Path home;
+  @TempDir private Path vault;
+  @TempDir private Path out;
+  private final TestPeople people = new TestPeople(TestRing.shared(2, 3));
+  private final Map<String, byte[]> rows = new HashMap<>();
+  private Instant now = Instant.parse("2027-01-01T00:00:00Z");
+  private RingFolder folder;
+  private NodeConfig node;
+  private Ring ring;
+  private Custody.Copy copy;
+  private UnlockGroup group;
+  private Renewer renewer;
+
+  @BeforeEach
+  void lockTheKey() throws Exception {
+    folder =
+        io.countersign.deploy.ceremony.TestRing.make(
+            home, new RingPlan("team", 2048, new Threshold(2, 2)));
+    node = NodeConfigReader.read(folder.node(DEVICE).config());
+    ring = KnownRing.offline(folder).orElseThrow().snapshot();
+    sign(people.handOver(ring, "ada", "ben", "cy", "dee"));
+    if (ring.formatVersion() < 6) {
+      take(people.upgrade(ring.snapshot(), 6));
+    }
+    sign(
+        RingChange.of(ring)
+            .custody(all -> all.with(new Custody.Storage(KEY, Custody.Storage.REQUEST, 0))));
+    copy =
+        new BackupPlan(
+                List.of(DEVICE),
+                List.of("ben", "cy", "dee"),
+                Optional.of(2),
+                Optional.empty(),
+                false,
+                true)
+            .copies(ring, BackupPlan.WordsCheck.NONE)
+            .get(0);
+    sign(RingChange.of(ring).custody(all -> all.with(copy)));
+    for (String name : names(shares(), KEY + "-.*\\.share")) {
+      rows.put(name, Files.readAllBytes(shares().resolve(name)));
+      Files.delete(shares().resolve(name));
+    }
+    group =
+        UnlockGroup.deal(
+            ring, DEVICE, KEY, Keepers.of(ring, KEY, DEVICE), Engines.best(), new SecureRandom());
+    write(freshLock());
+    plainStore();
+    restart();
+  }
+
+  private void sign(RingChange change) throws IOException {
+    take(people.take(ring.snapshot(), change));
+  }
+
+  private void take(String record) throws IOException {
+    Ring.Next next = ring.next(record);
+    RecordFolder.beside(node.recordFile()).keep(next);
+    ring.take(next);
+  }
+
+  private Path shares() {
+    return ((NodeConfig.DevicePart) node.part()).shares();
+  }
+
+  private LockFile freshLock() {
+    try (P256KeyPair pair = P256Keys.generate()) {
+      return LockFile.create(group, 1, pair, new SecureRandom()).with(rows);
+    }
+  }
+
+  private static LockFile withBlob(LockFile lock, byte[] blob) {
+    return new LockFile(
+        lock.v(),
+        lock.group(),
+        lock.counter(),
+        lock.capsule(),
+        lock.local(),
+        lock.lockKey(),
+        Octets.of(blob),
+        lock.sample(),
+        lock.files());
+  }
+
+  private static LockFile flipped(LockFile lock) {
+    byte[] blob = lock.blob().toByteArray();
+    blob[0] ^= 1;
+    return withBlob(lock, blob);
+  }
+
+  private void write(LockFile lock) throws IOException {
+    Files.write(shares().resolve(KEY + ".lock"), Json.write(lock));
+  }
+
+  private void store(String script) throws IOException {
+    Files.writeString(home.resolve("store.sh"), "cd '" + vault + "'; " + script);
+  }
+
+  private void plainStore() throws IOException {
+    store("case $1 in *uname*) echo host=vault;; *) sh -c \"$1\";; esac");
+  }
+
+  private void appendOnlyStore(int files) throws IOException {
+    store(
+        "serve() { HOME=$PWD SSH_ORIGINAL_COMMAND=$1 sh '%s' serve --files %d; }; case $1 in *uname*) serve list | sed 's/=.*-.*/=other/; s/^host=.*/host=vault/';; *) serve \"$1\";; esac"
+            .formatted(BackupStoreIT.SCRIPT, files));
+  }
+
+  private void restart() {
+    renewer =
+        new Renewer(
+            folder,
+            out,
+            new BackupStore("sh " + home.resolve("store.sh")),
+            (known, listed, report) ->
+                new ReceiptExchange(folder, known).keepRenewed(listed, report),
+            Listener.SILENT);
+  }
+
+  private String nextMinute() throws InterruptedException {
+    now = now.plusSeconds(60);
+    return renewer.renew(ring, now);
+  }
+
+  private String nextDay() throws InterruptedException {
+    now = now.plus(Duration.ofDays(1));
+    return nextMinute();
+  }
+
+  private static List<String> names(Path directory, String form) throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
+      return all.map(one -> String.valueOf(one.getFileName()))
+          .filter(name -> name.matches(form))
+          .sorted()
+          .toList();
+    }
+  }
+
+  private static List<String> backups(Path directory) throws IOException {
+    return names(directory, ".*\\.backup");
+  }
+
+  private CopyReceipts receipts() {
+    return new KeptReceipts(folder, ring).read();
+  }
+
+  private List<String> findings() {
+    return new StoreFindings(ring, receipts())
+        .of(List.of(DEVICE)).stream().map(Finding::cause).toList();
+  }
+
+  @Test
+  void damageReplacesNoFileAndGetsNoReceipt() throws Exception {
+    Custody.Copy hot = CopyEntries.hot(ring, DEVICE, people.enrol("spare"));
+    sign(RingChange.of(ring).custody(all -> all.with(hot)));
+    Sealer feed = new Sealer(folder, home.resolve("feed"), Listener.SILENT);
+    LockFile good = freshLock();
+    write(good);
+    Path standby = Path.of(feed.seal(Parties.require(ring, DEVICE), hot.id()).file());
+    byte[] fed = Files.readAllBytes(standby);
+    assertThat(nextDay()).isEmpty();
+    List<String> first = backups(vault);
+    String confirmed = receipts().report(ring, DEVICE).stored();
+
+    for (LockFile damaged :
+        List.of(
+            withBlob(freshLock(), new byte[good.blob().length()]),
+            flipped(good),
+            good.without(name -> true))) {
+      write(damaged);
+      assertThat(nextDay()).contains("damaged");
+      assertThat(backups(vault)).isEqualTo(first).isEqualTo(backups(out));
+      assertThat(receipts().report(ring, DEVICE).stored()).isEqualTo(confirmed);
+      assertThat(findings()).contains("backup-source-damaged");
+      assertThatThrownBy(() -> feed.seal(Parties.require(ring, DEVICE), hot.id()))
+          .isInstanceOf(AdminException.class);
+      assertThat(standby).hasBinaryContent(fed);
+      restart();
+    }
+
+    write(flipped(freshLock())); // No check can see this, so the first file has to stay.
+    assertThat(nextDay() + nextDay()).isEmpty();
+    assertThat(backups(vault)).hasSize(2).containsAll(first).isEqualTo(backups(out));
+    assertThat(findings()).containsExactly("backup-store-plain");
+
+    sign(RingChange.of(ring).deleteKey(KEY));
+    assertThat(nextMinute()).isEmpty();
+    assertThat(backups(vault)).hasSize(1).doesNotContainAnyElementsOf(first);
+  }
+
+  @Test
+  void theHostsFileOutlastsItsStoreItsSharesAndACustodian() throws Exception {
+    store("exit 255");
+    for (int day = 0; day < 4; day++) {
+      restart();
+      assertThat(nextDay()).contains("255");
+    }
+    assertThat(backups(out)).hasSize(2);
+    assertThat(findings()).containsExactly("backup-store-failing");
+    assertThat(receipts().isOnHost(ring, DEVICE)).isTrue();
+    assertThat(receipts().lastRenewed(copy)).isEmpty();
+
+    Files.delete(shares().resolve(KEY + ".lock"));
+    plainStore();
+    restart();
+    assertThat(nextMinute()).contains("no usable share");
+    assertThat(backups(vault)).containsExactly(backups(out).get(1));
+
+    sign(RingChange.of(ring).revoke("ben"));
+    assertThat(receipts().current(ring, copy)).as("before the host answers").isPresent();
+    assertThat(nextMinute()).isNotEmpty();
+    assertThat(receipts().report(ring, DEVICE).stored())
+        .endsWith(CopyEntries.contentTag(ring, copy));
+    sign(RingChange.of(ring).revoke("cy"));
+    assertThat(nextMinute()).isNotEmpty();
+    assertThat(receipts().current(ring, copy)).isEmpty();
+  }
+
+  @Test
+  void anAppendOnlyStoreGetsNoNeedlessFileAndPlantedOnesBlockNothing() throws Exception {
+    Files.writeString(
+        vault.resolve(
+            RenewedFile.stem(DEVICE, ring.genesis().hex()) + "-20990101T000000000Z-r999.backup"),
+        "planted");
+    appendOnlyStore(2);
+    assertThat(nextMinute()).isEmpty();
+    write(freshLock());
+    assertThat(nextMinute()).as("after an unlocking").isEmpty();
+
+    sign(RingChange.of(ring).deleteKey(KEY));
+    assertThat(nextMinute()).contains("full");
+    assertThat(receipts().report(ring, DEVICE).storeFails()).isTrue();
+
+    appendOnlyStore(100);
+    Files.writeString(vault.resolve(backups(out).get(1)), "taken");
+    assertThat(nextMinute()).contains("exists");
+    assertThat(nextMinute()).isEmpty();
+    assertThat(backups(vault)).hasSize(4).containsAll(backups(out));
+    assertThat(findings()).containsExactly("backup-store-unpruned");
+
+    for (String name : backups(vault)) {
+      Files.delete(vault.resolve(name));
+    }
+    assertThat(nextMinute()).isEmpty();
+    assertThat(backups(vault)).isEqualTo(backups(out));
+    assertThat(findings()).isEmpty();
+  }
+}
