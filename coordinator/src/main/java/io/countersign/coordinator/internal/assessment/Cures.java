@@ -98,8 +98,7 @@ public final class Cures {
     Ring ring = kept.ring();
     List<Step> steps = new ArrayList<>(List.of(start(ring, node), examine(ring, node)));
     steps.addAll(
-        ifLost(
-            kept.backup(node).isPresent()
+        ifLost(IF_LOST, kept.backup(node).isPresent()
                 ? new Restoring(kept).afterLoss(node, mayBeLost(kept, parties))
                 : List.of(),
             renew(kept, node)));
@@ -120,7 +119,7 @@ public final class Cures {
   }
 
   /** Returns the steps for a lost directory: a restore if there is one, and the second choice. */
-  static List<Step> ifLost(List<Step> restore, List<Step> otherwise) {
+  static List<Step> ifLost(String loss, List<Step> restore, List<Step> otherwise) {
     return Stream.concat(
             restore.stream().map(step -> step.given("a copy of it exists")),
             otherwise.stream()
@@ -129,7 +128,7 @@ public final class Cures {
                         restore.isEmpty()
                             ? step
                             : step.given("no copy of it exists").in(Stage.FALLBACK)))
-        .map(step -> step.given(IF_LOST))
+        .map(step -> step.given(loss))
         .toList();
   }
 

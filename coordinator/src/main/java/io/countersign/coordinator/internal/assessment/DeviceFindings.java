@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.assessment;
 
+import io.countersign.protocol.internal.record.RingSites;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Finding.State;
@@ -151,16 +152,19 @@ final class DeviceFindings {
     Replacement replacement =
         new Replacement(shares, Stream.concat(Stream.of(device), broken.stream()).toList());
     List<Ring.KeySet> doomed = dependingOn(device);
-    if (prefersRestore(device)) {
-      cure.addAll(
-          Cures.ifLost(restore(device), isReplaceable() ? replacement.afterLoss() : List.of()));
-    } else if (awaitsOtherRestore()) {
-      cure.add(Cures.REVIEW.onlyIf(IF_LOST + ", and the other devices are restored"));
-    } else if (isReplaceable()) {
-      replacement.afterLoss().forEach(step -> cure.add(step.onlyIf(IF_LOST)));
-    } else if (doomed.isEmpty() || doomed.stream().anyMatch(Shares::isAdmin)) {
-      restore(device).forEach(step -> cure.add(step.onlyIf(IF_LOST)));
-    } else {
+    boolean waits = mayWaitForToken(device);
+String loss = waits ? "its directory or its token's key is lost" : IF_LOST;
+List<Step> anew = List.of();
+if (isReplaceable()) { anew = waits ? replacement.whileRunning() : replacement.afterLoss(); }
+if (prefersRestore(device)) {
+ cure.addAll(Cures.ifLost(loss, restore(device), anew));
+} else if (awaitsOtherRestore()) {
+ cure.add(Cures.REVIEW.onlyIf(loss));
+} else if (!anew.isEmpty()) {
+ anew.forEach(step -> cure.add(step.given(loss)));
+} else if (doomed.isEmpty() || doomed.stream().anyMatch(Shares::isAdmin)) {
+ restore(device).forEach(step -> cure.add(step.given(loss)));
+} else {
       String keys = String.join(",", doomed.stream().map(Ring.KeySet::name).toList());
       cure.add(putBack(device).onlyIf(IF_LOST + ", and a copy of it exists"));
       cure.add(
@@ -181,7 +185,12 @@ final class DeviceFindings {
         cure);
   }
 
-  /** A restore keeps the other devices' backups valid, and brings back a site's other nodes too. */
+  /** Returns true for a silent device with a token, unless its whole site is silent. */
+private boolean mayWaitForToken(String device) {
+ return kept.hasToken(device) && RingSites.source(ring, device).filter(Cures.mayBeLost(kept, parties)).isEmpty();
+}
+
+/** A restore keeps the other devices' backups valid, and brings back a site's other nodes too. */
   private boolean prefersRestore(String device) {
     return kept.backup(device).isPresent()
         && (kept.renews(device) || Cures.isInstalled(ring, device) || !kept.failing().isEmpty());
@@ -236,8 +245,7 @@ final class DeviceFindings {
       return List.of(putBack(device));
     }
     String[] options = copied < keys.size() ? new String[] {"--partial"} : new String[0];
-    return broken.contains(device)
-        ? new Restoring(kept).inPlace(device, other -> false, options)
+    boolean waits = !broken.contains(device) && mayWaitForToken(device); return broken.contains(device) || waits ? new Restoring(kept).inPlace(device, other -> waits && RingSites.isUnused(ring, other), options)
         : new Restoring(kept).afterLoss(device, Cures.mayBeLost(kept, parties), options);
   }
 

@@ -204,6 +204,12 @@ class CurePlanIT {
   }
 
   @Test
+void aDeviceThatRestartedWithoutItsTokenIsRestoredInPlace() {
+ approveBackups("bo", "cy", "dee"); renew(); silence("ams");
+ assertThat(commands(assess())).contains("backup restore ams --replace --token");
+}
+
+@Test
   void withoutBackupsNeitherDeviceIsStopped() {
     assertThat(commands(assess("fra", "ams")))
         .containsOnlyOnce("device remove ams fra --revoke-now")
