@@ -5,6 +5,7 @@
  * <ul>
  *   <li>{@link InboundBudget} bounds the envelopes that wait to be opened.
  *   <li>{@link NodeEndpoint} opens, seals and sends envelopes.
+ *   <li>{@link TokenSecret} keeps the passphrase of a device on a token.
  *   <li>{@link BatchListSender} and {@link BatchListReceiver} carry a batch's list only once.
  *   <li>{@link NoticeLog} writes rate-limited refusals and peers' log heads to the audit log.
  *   <li>{@link RefusalSummary} reduces refusals to one log entry a minute.
