@@ -5,7 +5,6 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Family;
 import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
@@ -19,7 +18,6 @@ import java.util.function.Consumer;
 
 /** The part of {@link PlanCheck} that looks at one key: size, modes, devices and quorums. */
 final class PlanKeyCheck {
-  private static final Set<Integer> BITS = Set.of(2048, 3072, 4096);
 
   private final Map<String, Role> roles;
   private final List<Plan.Agent> agents;
@@ -51,14 +49,15 @@ final class PlanKeyCheck {
       problems.accept(named + e.getMessage());
     }
     require(
-        key.type() == KeyType.RSA || key.bits() == KeyType.ED25519_BITS,
-        named + "an Ed25519 key takes no bits");
+        key.type().sizes().contains(key.bits()),
+        named
+            + switch (key.type()) {
+              case RSA -> key.bits() + " bits, want one of 2048, 3072, 4096";
+              case ED25519 -> "an Ed25519 key takes no bits";
+            });
     require(
         key.hasDealer() || key.lead().isEmpty(),
         named + "a new Ed25519 key takes no lead: its devices generate it together");
-    require(
-        key.type() != KeyType.RSA || BITS.contains(key.bits()),
-        named + key.bits() + " bits, want one of 2048, 3072, 4096");
     require(!key.algorithms().isEmpty(), named + "no signing mode");
     existing(named, key);
     require(

@@ -102,13 +102,13 @@ public enum KeyType {
    * @throws IllegalArgumentException for a size that no ring's key has
    */
   public static KeyType ofBits(int bits) {
-    return switch (bits) {
-      case ED25519_BITS -> ED25519;
-      case 2048, 3072, 4096 -> RSA;
-      default ->
-          throw new IllegalArgumentException(
-              "no key type has " + bits + " bits: use 2048, 3072 or 4096 for RSA");
-    };
+    return Stream.of(values())
+        .filter(type -> type.sizes().contains(bits))
+        .findAny()
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "no key type has " + bits + " bits: use 2048, 3072 or 4096 for RSA"));
   }
 
   /** Returns the key of a sharing, whose modulus is an encoded point for Ed25519. */
@@ -137,6 +137,14 @@ public enum KeyType {
     return switch (ofBits(bits)) {
       case RSA -> "RSA-" + bits;
       case ED25519 -> "Ed25519";
+    };
+  }
+
+  /** Returns the sizes in bits that a ring's key of this type can have. */
+  public Set<Integer> sizes() {
+    return switch (this) {
+      case RSA -> Set.of(2048, 3072, 4096);
+      case ED25519 -> Set.of(ED25519_BITS);
     };
   }
 
