@@ -195,8 +195,15 @@ final class RootLine {
                 Path.of("/var/tmp"),
                 place.user(),
                 (verb, node) -> {
+                  if (verb == UnitCalls.Verb.STOP
+                      && !(INSTALLING.contains(name) && parsed.hasMatchedOption("--replace"))) {
+                    throw new AdminException(
+                        AdminException.Reason.LOCAL, "only a restore with --replace stops a node");
+                  }
                   Units.serve(verb, node, place.home());
-                  settled.add(node);
+                  if (verb != UnitCalls.Verb.STOP && verb != UnitCalls.Verb.RENEW_BACKUPS) {
+                    settled.add(node);
+                  }
                 })) {
       if (Units.areAvailable()) {
         run.export(UnitCalls.VARIABLE, calls.socket().toString());
@@ -252,6 +259,7 @@ final class RootLine {
         // Some values are either a member's name or a file.
         boolean isFile =
             (isPath && !argument.paramLabel().contains("|"))
+                || (INSTALLING.contains(name) && argument.isPositional() && !Name.isValid(file))
                 || ((isPath || !Name.isValid(file))
                     && !argument.paramLabel().equals("TEXT")
                     && Files.isRegularFile(Path.of(file)));

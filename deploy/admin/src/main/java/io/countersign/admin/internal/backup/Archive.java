@@ -13,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
@@ -72,6 +73,11 @@ final class Archive {
    * first if the directory has a token.
    */
   static Visitor into(Path directory) {
+    return into(directory, List.of());
+  }
+
+  /** As {@link #into(Path)}, with further secrets whose names are unusual. */
+  static Visitor into(Path directory, List<String> secrets) {
     return (name, content) -> {
       Path target = directory.resolve(name);
       if (name.endsWith("/")) {
@@ -82,7 +88,8 @@ final class Archive {
         return; // A forged backup must not name a library to load.
       }
       PrivateFiles.folder(target.resolveSibling(""));
-      if (ProtectedFiles.isSecret(name) && Protection.of(directory).isPresent()) {
+      if ((ProtectedFiles.isSecret(name) || secrets.contains(name))
+          && Protection.of(directory).isPresent()) {
         byte[] secret = content.readNBytes(MAX_SECRET_BYTES + 1);
         try {
           if (secret.length > MAX_SECRET_BYTES) {

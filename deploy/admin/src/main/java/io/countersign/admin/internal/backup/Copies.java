@@ -53,6 +53,11 @@ public final class Copies {
    * @throws AdminException if it must not be restored
    */
   static Custody.Copy requireRestorable(Ring ring, BackupFile file, boolean partial) {
+    return requireCurrent(ring, file, entry(ring, file), partial);
+  }
+
+  /** As {@link #requireRestorable}, but the copy may be stale. */
+  static Custody.Copy entry(Ring ring, BackupFile file) {
     BackupHeader header = file.header();
     Custody.Copy copy =
         ring.policy()
@@ -71,10 +76,9 @@ public final class Copies {
                         "is not a copy that record %d lists: use a backup of 'countersign backup list'"
                             .formatted(ring.sequence())));
     if (RenewingBackups.renews(copy)) {
-      return requireCurrent(ring, file, renewed(file, copy), partial);
+      return renewed(file, copy);
     }
-    return requireCurrent(
-        ring, file, HotStandbys.isHot(copy) ? held(ring, file, copy) : copy, partial);
+    return HotStandbys.isHot(copy) ? held(ring, file, copy) : copy;
   }
 
   private static Custody.Copy renewed(BackupFile file, Custody.Copy copy) {

@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A ring at the latest record that this machine can find, with the texts of its records. The admin
@@ -65,17 +66,57 @@ final class KnownRing {
     Optional<Octets> trusted = trusted(folder, given, files);
     files.forEach(file -> requireOfRing(file, ring, trusted));
     boolean asked = askCoordinator(folder);
-    KnownRing known = ofBackups(files);
-    if (given.welcome().isPresent()) {
-      known.addWelcome(given.welcome().get());
-    }
-    known.addStored(folder, listener);
+    KnownRing known = merged(folder, given, files, listener);
     files.forEach(file -> file.verify(known.ring, formerKeys));
     if (!asked && given.welcome().isEmpty()) {
       listener.progress(
           "no coordinator was reached, so the backups are judged by record %d; if the ring has later ones, give them with --welcome"
               .formatted(known.ring.sequence()));
     }
+    return known;
+  }
+
+  /** As {@link #of}, for one of the files that the fingerprints may name. Asks no coordinator. */
+  static KnownRing ofOne(RingFolder folder, BackupTrust given, BackupFile file) throws IOException {
+    boolean isNamed =
+        given.fingerprints().stream()
+            .map(String::strip)
+            .anyMatch(file.fingerprint()::equalsIgnoreCase);
+    BackupTrust own =
+        isNamed
+            ? new BackupTrust(List.of(file.fingerprint()), given.welcome(), given.partial())
+            : given;
+    requireOfRing(
+        file, String.valueOf(folder.path().getFileName()), trusted(folder, own, List.of(file)));
+    KnownRing known = merged(folder, given, List.of(file), Listener.SILENT);
+    file.verify(known.ring);
+    return known;
+  }
+
+  /** Refuses if nothing could vouch for any backup. */
+  static void requireAnchor(RingFolder folder, BackupTrust given) throws IOException {
+    if (given.fingerprints().isEmpty()
+        && firstRecord(folder).isEmpty()
+        && ofAllNodes(folder).isEmpty()) {
+      throw unknown(String.valueOf(folder.path().getFileName()));
+    }
+  }
+
+  private static AdminException unknown(String ring) {
+    return new AdminException(
+        Reason.LOCAL,
+        "this machine does not know ring %s: add --fingerprint, which 'countersign backup' printed and every node.conf has as record.sha256"
+            .formatted(ring));
+  }
+
+  private static KnownRing merged(
+      RingFolder folder, BackupTrust given, List<BackupFile> files, Listener listener)
+      throws IOException {
+    KnownRing known = ofBackups(files);
+    if (given.welcome().isPresent()) {
+      known.addWelcome(given.welcome().get());
+    }
+    known.addStored(folder, listener);
     return known;
   }
 
@@ -116,7 +157,7 @@ final class KnownRing {
   static Optional<Ring> offline(RingFolder folder) throws IOException {
     Optional<KnownRing> known = firstRecord(folder).map(KnownRing::new);
     if (known.isEmpty()) {
-      known = ofAnyNode(folder);
+      known = ofEachNode(folder).findFirst();
     }
     if (known.isPresent()) {
       known.get().addStored(folder, Listener.SILENT);
@@ -124,17 +165,18 @@ final class KnownRing {
     return known.map(KnownRing::ring);
   }
 
-  /** Returns record 0 from a node's directory, the only place in which a site's host has it. */
-  private static Optional<KnownRing> ofAnyNode(RingFolder folder) {
-    for (String node : folder.nodeNames()) {
-      try {
-        Path first = folder.node(node).path().resolve(PartyContent.RECORD);
-        return Optional.of(new KnownRing(TextFile.line(first, Jws.MAX_CHARS)));
-      } catch (EvidenceException | IOException damaged) {
-        // Another node has the same record.
-      }
+  /** Returns record 0 from each node's directory, the only place in which a site's host has it. */
+  private static Stream<KnownRing> ofEachNode(RingFolder folder) {
+    return folder.nodeNames().stream().flatMap(node -> ofNode(folder.node(node).path()).stream());
+  }
+
+  private static Optional<KnownRing> ofNode(Path directory) {
+    try {
+      return Optional.of(
+          new KnownRing(TextFile.line(directory.resolve(PartyContent.RECORD), Jws.MAX_CHARS)));
+    } catch (EvidenceException | IOException damaged) {
+      return Optional.empty(); // Another node has the same record.
     }
-    return Optional.empty();
   }
 
   private void addStored(RingFolder folder, Listener listener) throws IOException {
@@ -166,7 +208,13 @@ final class KnownRing {
           Reason.REFUSED,
           folder.path() + " holds a ring with another fingerprint: choose another --home");
     }
-    return pinned.or(() -> local);
+    return pinned.or(() -> local).or(() -> ofAllNodes(folder));
+  }
+
+  /** Returns the fingerprint on which this host's nodes agree. Each can write only its own. */
+  private static Optional<Octets> ofAllNodes(RingFolder folder) {
+    List<Octets> all = ofEachNode(folder).map(known -> known.ring.genesis()).distinct().toList();
+    return all.size() == 1 ? Optional.of(all.get(0)) : Optional.empty();
   }
 
   /**
@@ -209,10 +257,7 @@ final class KnownRing {
               .formatted(file.path(), header.ring(), header.ring()));
     }
     if (trusted.isEmpty()) {
-      throw new AdminException(
-          Reason.LOCAL,
-          "this machine does not know ring %s: add --fingerprint, which 'countersign backup' printed and every node.conf has as record.sha256"
-              .formatted(name));
+      throw unknown(name);
     }
     if (!trusted.get().hex().equals(header.fingerprint())) {
       throw new AdminException(
@@ -225,8 +270,7 @@ final class KnownRing {
   /**
    * Has the local requester fetch records. Returns false if there is none, or it gets no answer.
    */
-  private static boolean askCoordinator(RingFolder folder)
-      throws IOException, InterruptedException {
+  static boolean askCoordinator(RingFolder folder) throws IOException, InterruptedException {
     try (Session session = Session.uncached(folder, Listener.SILENT)) {
       RecordSync.fetch(session);
       return true;
@@ -235,16 +279,33 @@ final class KnownRing {
     }
   }
 
+  /** Returns the ring at a welcome file's first record, for which nothing vouches yet. */
+  static KnownRing ofWelcome(Path file) throws IOException {
+    try {
+      return new KnownRing(welcomeRecords(file).stream().findFirst().orElse(""));
+    } catch (EvidenceException | CheckFailed e) {
+      throw notWelcome(file, e);
+    }
+  }
+
   private void addWelcome(Path file) throws IOException {
     try {
-      byte[] json = Release.compact(file, EvidenceFile.MAX_OCTETS);
-      add(Json.readIgnoringUnknown("welcome", json, Welcome.class).records());
+      add(welcomeRecords(file));
     } catch (EvidenceException e) {
-      throw new AdminException(
-          Reason.INTEGRITY,
-          "%s is not a welcome file of this ring (%s): get one from 'countersign node welcome'"
-              .formatted(file, e.getMessage()));
+      throw notWelcome(file, e);
     }
+  }
+
+  private static List<String> welcomeRecords(Path file) throws IOException {
+    byte[] json = Release.compact(file, EvidenceFile.MAX_OCTETS);
+    return Json.readIgnoringUnknown("welcome", json, Welcome.class).records();
+  }
+
+  private static AdminException notWelcome(Path file, RuntimeException cause) {
+    return new AdminException(
+        Reason.INTEGRITY,
+        "%s is not a welcome file of this ring (%s): get one from 'countersign node welcome'"
+            .formatted(file, cause.getMessage()));
   }
 
   private void add(List<String> chain) {

@@ -36,11 +36,18 @@ final class Originals {
 
   private Originals() {}
 
-  /** Refuses devices that still run or are switched off. Without an answer, their guards decide. */
-  static void requireGone(RingFolder folder, Ring ring, List<String> parties, Listener listener)
+  /**
+   * Refuses devices that still run elsewhere or are switched off. Without an answer, their guards
+   * decide.
+   *
+   * @param here those that run on this machine, and stop before they are replaced
+   */
+  static void requireGone(
+      RingFolder folder, Ring ring, List<String> restored, List<String> here, Listener listener)
       throws IOException, InterruptedException {
+    List<String> parties = restored.stream().filter(party -> !here.contains(party)).toList();
     try (Session session = Session.open(folder)) {
-      for (String party : parties) {
+      for (String party : restored) {
         requireSwitchedOn(session, ring, party);
       }
       List<String> running =
@@ -58,10 +65,12 @@ final class Originals {
         }
       }
     } catch (ApiException | ConfigException unavailable) {
-      listener.progress(
-          "cannot ask the ring whether "
-              + String.join(", ", parties)
-              + " still runs: make sure that it does not");
+      if (!parties.isEmpty()) {
+        listener.progress(
+            "cannot ask the ring whether "
+                + String.join(", ", parties)
+                + " still runs: make sure that it does not");
+      }
     }
   }
 

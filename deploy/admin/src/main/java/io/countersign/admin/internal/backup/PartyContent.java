@@ -7,6 +7,7 @@ import com.typesafe.config.parser.ConfigDocument;
 import com.typesafe.config.parser.ConfigDocumentFactory;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.host.SecretMove;
 import io.countersign.agent.internal.console.ConsoleFolder;
 import io.countersign.agent.internal.held.HeldFolder;
 import io.countersign.coordinator.internal.ca.Inventory;
@@ -17,11 +18,13 @@ import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.PassphraseSource;
+import io.countersign.deploy.config.internal.SecretPaths;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.device.internal.log.CertificateCopies;
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.engine.internal.token.ProtectedFiles;
 import io.countersign.protocol.engine.internal.token.Protection;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.log.LogArchive;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -34,9 +37,11 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -87,6 +92,7 @@ final class PartyContent {
   private final Map<String, String> settings = new LinkedHashMap<>();
   private Optional<NodeConfig.DevicePart> device = Optional.empty();
   private Optional<Path> accounts = Optional.empty();
+  private Optional<FormerProtection> protection = Optional.empty();
 
   private Optional<Path> log = Optional.empty();
   private int archived;
@@ -150,7 +156,26 @@ final class PartyContent {
         content.addConsole(agents.console().get());
       }
     }
+    if (SecretMove.ROLES.contains(node.role())) {
+      content.protection = Optional.of(content.protectionOf(node));
+    }
     return content;
+  }
+
+  private FormerProtection protectionOf(NodeConfig node) throws IOException {
+    List<Path> secrets = new ArrayList<>();
+    for (Path secret : SecretPaths.of(node)) {
+      if (Files.exists(secret)) {
+        secrets.add(secret.toRealPath());
+      }
+    }
+    Optional<Path> passphrase =
+        device.flatMap(part -> part.passphrase().plainFile()).filter(Files::exists);
+    return new FormerProtection(
+        Files.exists(directory.resolve(Protection.FILE)),
+        device.isPresent()
+            && (passphrase.isEmpty() || !passphrase.get().toRealPath().startsWith(directory)),
+        files.keySet().stream().filter(name -> secrets.contains(files.get(name))).toList());
   }
 
   /** Takes only the log's files, because the other storage may hold more. */
@@ -281,6 +306,9 @@ final class PartyContent {
   void visit(Archive.Visitor visitor) throws IOException {
     String confName = String.valueOf(conf.getFileName());
     visitor.entry(confName, new ByteArrayInputStream(configuration()));
+    if (protection.isPresent()) {
+      visitor.entry(FormerProtection.ENTRY, new ByteArrayInputStream(Json.write(protection.get())));
+    }
     if (device.isPresent()) {
       byte[] passphrase = passphrase(device.get());
       try {

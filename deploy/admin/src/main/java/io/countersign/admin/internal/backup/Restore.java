@@ -9,11 +9,13 @@ import io.countersign.deploy.guard.SoftwareHash;
 import io.countersign.deploy.local.ProcessLock;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.engine.internal.token.TokenChoice;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -50,8 +52,17 @@ public record Restore(
   /** The request that custodians must answer, since there were neither cards nor answers. */
   public record NeedsPieces(Release.Request request) implements Result {}
 
-  /** The parties that are in place, for a {@link RestoreRecord} to list. */
-  public record Restored(List<Ticket> tickets) implements Result {}
+  /**
+   * The parties that are in place, for a {@link RestoreRecord} to list.
+   *
+   * @param storeFails true if that record should refresh no key, since no new backup could be
+   *     stored
+   */
+  public record Restored(List<Ticket> tickets, boolean storeFails) implements Result {
+    public Restored(List<Ticket> tickets) {
+      this(tickets, false);
+    }
+  }
 
   /** A service's store, with the fingerprint of the backup that it came from. */
   public record StoreWritten(Path directory, String fingerprint) implements Result {}
@@ -71,7 +82,33 @@ public record Restore(
     return locked(
         backups,
         /* formerKeys= */ false,
-        (known, files, release) -> restoreMissing(known, files, release, replace));
+        (known, files, release) ->
+            restoreMissing(known, files, release, replace, Optional.empty()));
+  }
+
+  /**
+   * As {@link #parties}, with each node's best renewed file. It stops the nodes that it replaces.
+   */
+  public Result nodes(BackupSource source, boolean replace)
+      throws IOException, InterruptedException {
+    try (ProcessLock held = lock()) {
+      Objects.requireNonNull(held);
+      Restorer.deleteStaged(folder());
+      List<BackupFile> files = BackupFile.read(new BackupChoice(this, source).files());
+      KnownRing known = KnownRing.of(home, ring, trust, files, /* formerKeys= */ false, listener);
+      return restoreMissing(
+          known, files, new Release(folder().restoring()), replace, Optional.of(source));
+    }
+  }
+
+  private RingFolder folder() {
+    return RingFolder.of(home, ring);
+  }
+
+  private ProcessLock lock() throws IOException, InterruptedException {
+    return ProcessLock.acquire(
+        Restorer.workspace(RingHome.requireOwn(home), ring).resolve("lock"),
+        () -> listener.progress("waiting for another restore"));
   }
 
   /**
@@ -100,7 +137,8 @@ public record Restore(
     List<BackupFile> newest = new ArrayList<>();
     for (BackupFile file : files) {
       if (files.stream().anyMatch(other -> renews(other.header(), file.header()))) {
-        listener.progress(file.path() + " is left out, because a later file renews it");
+        listener.progress(
+            file.path() + " is left out, because a later file renews it; name it alone to take it");
       } else {
         newest.add(file);
       }
@@ -130,18 +168,22 @@ public record Restore(
       throw new AdminException(
           Reason.LOCAL, "two of the backups are of the same member: name only its newest");
     }
-    Path workspace = Restorer.workspace(RingHome.requireOwn(home), ring);
-    try (ProcessLock held =
-        ProcessLock.acquire(
-            workspace.resolve("lock"), () -> listener.progress("waiting for another restore"))) {
+    try (ProcessLock held = lock()) {
       Objects.requireNonNull(held);
-      Restorer.deleteStaged(RingFolder.of(home, ring));
-      return step.run(known, files, new Release(workspace));
+      Restorer.deleteStaged(folder());
+      return step.run(known, files, new Release(folder().restoring()));
     }
   }
 
+  /**
+   * @param source present if the files were chosen for the operator
+   */
   private Result restoreMissing(
-      KnownRing known, List<BackupFile> files, Release release, boolean replace)
+      KnownRing known,
+      List<BackupFile> files,
+      Release release,
+      boolean replace,
+      Optional<BackupSource> source)
       throws IOException, InterruptedException {
     Software allowed = known.ring().software();
     if (!allowed.builds().isEmpty()) {
@@ -149,6 +191,8 @@ public record Restore(
     }
     List<Ticket> tickets = new ArrayList<>();
     Restorer restorer = new Restorer(home, known, listener, token);
+    ReplacedNodes replaced = new ReplacedNodes(folder(), known.ring(), replace, source.isPresent());
+    boolean onlyLost = source.isPresent() && !replace && !files.stream().allMatch(replaced::isHere);
     List<BackupFile> missing = new ArrayList<>();
     for (BackupFile file : files) {
       Optional<Ticket> done = restorer.done(file, replace);
@@ -157,21 +201,40 @@ public record Restore(
             file.header().party()
                 + " was restored from this copy before; --replace restores it again");
         tickets.add(done.get());
+      } else if (onlyLost && replaced.isHere(file)) {
+        listener.progress(file.header().party() + " is still here, and stays as it is");
       } else {
         Copies.requireRestorable(known.ring(), file, trust.partial());
-        restorer.requireFree(file, replace);
+        replaced.requireReplaceable(file);
         missing.add(file);
       }
     }
+    RestoredRenewal renewal =
+        RestoredRenewal.of(folder(), known.ring(), names(files), source.flatMap(BackupSource::via));
+    renewal.loss().ifPresent(listener::progress);
     if (!missing.isEmpty()) {
-      Originals.requireGone(RingFolder.of(home, ring), known.ring(), names(missing), listener);
+      Originals.requireGone(
+          folder(), known.ring(), names(missing), replaced.running(missing), listener);
       if (cards.isEmpty() && answers.isEmpty()) {
+        missing.forEach(
+            file -> losses(known.ring(), file, Optional.empty()).forEach(listener::progress));
         return new NeedsPieces(release.request(missing));
       }
-      tickets.addAll(restore(missing, restorer, release));
+    }
+    boolean storeFails = renewal.storeFails(listener);
+    if (!missing.isEmpty()) {
+      tickets.addAll(restore(missing, restorer, release, replaced, source.isPresent()));
     }
     release.end();
-    return new Restored(tickets);
+    BackupChoice.forget(folder());
+    renewal.resume(listener);
+    return new Restored(tickets, storeFails);
+  }
+
+  private List<String> losses(Ring known, BackupFile file, Optional<FormerProtection> sealed) {
+    return token.isPresent()
+        ? List.of()
+        : FormerProtection.losses(folder(), Parties.require(known, file.header().party()), sealed);
   }
 
   /** Returns a warning if the ring does not allow the build with the hash {@code own}. */
@@ -201,29 +264,57 @@ public record Restore(
     return keys;
   }
 
-  /** Restores all parties, or none if a key is incomplete. */
-  private List<Ticket> restore(List<BackupFile> files, Restorer restorer, Release release)
+  /** Restores all parties, or none if a key is incomplete. It asks before it writes a secret. */
+  private List<Ticket> restore(
+      List<BackupFile> files,
+      Restorer restorer,
+      Release release,
+      ReplacedNodes replaced,
+      boolean chosen)
       throws IOException {
     List<byte[]> keys = keys(files, release);
+    try {
+      List<RestorePreview> opened = new ArrayList<>();
+      for (BackupFile file : files) {
+        RestorePreview backup = RestorePreview.of(replaced.ring(), file, keys.get(opened.size()));
+        if (backup.damage().isPresent()
+            && (replaced.isHere(file) || (chosen && !trust.partial()))) {
+          listener.progress(backup.damage().get());
+          throw new AdminException(
+              Reason.INTEGRITY,
+              "the backup of %s is damaged or forged, so nothing was changed: name an earlier file, or give this one's time as --before"
+                  .formatted(file.header().party()));
+        }
+        opened.add(backup);
+      }
+      confirm(consequences(opened, replaced));
+      return restorer.restore(opened, replaced, this::confirm);
+    } finally {
+      keys.forEach(key -> Arrays.fill(key, (byte) 0));
+    }
+  }
+
+  private List<String> consequences(List<RestorePreview> opened, ReplacedNodes replaced)
+      throws IOException {
     List<String> lines = new ArrayList<>();
-    files.forEach(
-        file ->
-            lines.add(
-                "This restores "
-                    + file.header().describe()
-                    + ", whose fingerprint is "
-                    + file.fingerprint()
-                    + "."));
+    for (RestorePreview backup : opened) {
+      lines.add(
+          "This restores %s, whose fingerprint is %s."
+              .formatted(backup.file().header().describe(), backup.file().fingerprint()));
+    }
     lines.add("What the member did after that is lost from its log. No other copy of it may run.");
-    return restorer.restore(
-        files,
-        keys,
-        outside -> {
-          lines.addAll(outside);
-          if (!listener.confirm(lines)) {
-            throw new AdminException(Reason.LOCAL, RingUpdater.NOT_CONFIRMED);
-          }
-        });
+    for (RestorePreview backup : opened) {
+      lines.addAll(replaced.consequences(backup.file()));
+      backup.damage().ifPresent(why -> lines.add("WARNING: " + why));
+      lines.addAll(losses(replaced.ring(), backup.file(), backup.protection()));
+    }
+    return lines;
+  }
+
+  private void confirm(List<String> lines) {
+    if (!lines.isEmpty() && !listener.confirm(lines)) {
+      throw new AdminException(Reason.LOCAL, RingUpdater.NOT_CONFIRMED);
+    }
   }
 
   /** Reads a request for a custodian, and reports what answering it would open. */

@@ -15,14 +15,18 @@ import io.countersign.coordinator.internal.assessment.BoundDevices;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.engine.internal.token.TokenProblem;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.KeyRecord;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
+import io.countersign.protocol.internal.backup.CopyReceipts;
+import io.countersign.protocol.internal.node.DeviceToken;
 import io.countersign.protocol.internal.record.RecordName;
 import io.countersign.protocol.thresholdrsa.SigningMode;
 import java.io.IOException;
@@ -30,8 +34,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The record that lists restores, and refreshes their shares. */
@@ -64,7 +70,14 @@ public final class RestoreRecord {
       if (!open.isEmpty()) {
         requireSignable(updater.session().api().custody());
       }
-      List<String> refreshed = keysToRefresh(updater.session(), open, up, refresh);
+      Map<String, String> unsaved =
+          refresh && !open.isEmpty() ? unsaved(folder, updater.session()) : Map.of();
+      List<String> refreshed = keysToRefresh(updater.session(), open, up, unsaved, refresh);
+      if (!refreshed.isEmpty()) {
+        listener.progress(
+            "The refresh of key %s cannot be undone, and outdates every present backup of its shares; --no-refresh leaves it out."
+                .formatted(String.join(", ", refreshed)));
+      }
       updater.report("restored", tickets.stream().map(Ticket::text).toList());
       updater.report("refreshing", refreshed);
       if (refresh) {
@@ -78,7 +91,7 @@ public final class RestoreRecord {
                   .map(Ticket::party)
                   .collect(Collectors.joining(", ", "restored ", "")));
       if (result.outcome().isUnfinished()) {
-        listener.progress(next(tickets));
+        listener.progress(next(tickets, refresh));
       }
       return result;
     }
@@ -109,7 +122,11 @@ public final class RestoreRecord {
 
   /** A request that waits keeps its keys, whichever devices have started or stopped since. */
   private static List<String> keysToRefresh(
-      Session session, List<Ticket> open, List<String> up, boolean refresh)
+      Session session,
+      List<Ticket> open,
+      List<String> up,
+      Map<String, String> unsaved,
+      boolean refresh)
       throws IOException, InterruptedException {
     if (open.isEmpty()) {
       return List.of();
@@ -124,12 +141,63 @@ public final class RestoreRecord {
               "continuing the waiting request, which refreshes %s; if a device was lost or restored since, cancel it and repeat this command"
                   .formatted(
                       earlier.get().isEmpty() ? "no key" : String.join(", ", earlier.get())));
+      if (!withBackups(session.ring(), earlier.get(), unsaved, Listener.SILENT)
+          .equals(earlier.get())) {
+        session
+            .listener()
+            .progress(
+                "WARNING: cancel it, because the new shares could get no backup: "
+                    + String.join(", ", unsaved.values()));
+      }
       return earlier.get();
     }
     List<String> keys =
-        refresh ? refreshable(session.ring(), open, up, session.listener()) : List.of();
+        refresh
+            ? withBackups(
+                session.ring(),
+                refreshable(session.ring(), open, up, session.listener()),
+                unsaved,
+                session.listener())
+            : List.of();
     choice.write(keys);
     return keys;
+  }
+
+  /** Returns the devices that could not back up a new share, each with the reason. */
+  private static Map<String, String> unsaved(RingFolder folder, Session session)
+      throws InterruptedException {
+    Ring ring = session.ring();
+    CopyReceipts receipts = new ReceiptExchange(folder, ring).exchange(session.api());
+    Map<String, String> reasons = new TreeMap<>();
+    for (Ring.Party device : ring.inForce(Role.DEVICE)) {
+      if (receipts.report(ring, device.name()).storeFails()) {
+        reasons.put(device.name(), "the store of " + device.name() + " fails");
+      }
+    }
+    for (DeviceToken token : session.api().signs().deviceTokens()) {
+      if (token.problem().filter(problem -> problem != TokenProblem.SLOW).isPresent()) {
+        reasons.put(token.device(), "the token of " + Name.printable(token.device()) + " fails");
+      }
+    }
+    return reasons;
+  }
+
+  /** Returns the keys that none of the unsaved devices holds, and reports the others. */
+  static List<String> withBackups(
+      Ring ring, List<String> keys, Map<String, String> unsaved, Listener listener) {
+    List<String> safe = new ArrayList<>();
+    for (String key : keys) {
+      unsaved.entrySet().stream()
+          .filter(device -> ring.key(key).orElseThrow().indexOf(device.getKey()).isPresent())
+          .findFirst()
+          .ifPresentOrElse(
+              device ->
+                  listener.progress(
+                      "key %1$s is not refreshed while %2$s, so a lost disk's share stays valid: run 'countersign key refresh %1$s' later"
+                          .formatted(key, device.getValue())),
+              () -> safe.add(key));
+    }
+    return safe;
   }
 
   private static boolean hasOpenChange(Session session) throws InterruptedException {
@@ -176,7 +244,7 @@ public final class RestoreRecord {
   }
 
   /** Returns the step that finishes these restores. */
-  public static String next(List<Ticket> tickets) {
+  public static String next(List<Ticket> tickets, boolean refresh) {
     return tickets.stream()
         .sorted(Comparator.comparing(Ticket::party))
         .map(Ticket::text)
@@ -184,7 +252,7 @@ public final class RestoreRecord {
             Collectors.joining(
                 " ",
                 "to finish, run where a requester is: countersign backup restore confirm ",
-                ""));
+                refresh ? "" : " --no-refresh"));
   }
 
   /** Returns the devices that are up. Nodes that were just restored need some time to start. */
@@ -217,7 +285,7 @@ public final class RestoreRecord {
               : up;
         } catch (ApiException e) {
           if (!e.transientFailure() || !deadline.pause(POLL)) {
-            listener.progress(next(tickets));
+            listener.progress(next(tickets, refresh));
             throw e;
           }
         }

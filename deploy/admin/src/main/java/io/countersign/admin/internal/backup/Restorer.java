@@ -1,7 +1,5 @@
 package io.countersign.admin.internal.backup;
 
-import io.countersign.admin.AdminException;
-import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.host.SecretMove;
 import io.countersign.admin.internal.host.SiteApprovers;
@@ -12,7 +10,6 @@ import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.internal.SecretPaths;
 import io.countersign.deploy.guard.BootClock;
 import io.countersign.deploy.guard.MarkFile;
-import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.SystemPlace;
@@ -78,24 +75,6 @@ final class Restorer {
         .filter(ticket -> ticket.copy().equals(file.header().copy()) && !replace);
   }
 
-  /** Refuses if the party runs here, or has a directory that may not be moved aside. */
-  void requireFree(BackupFile file, boolean replace) throws IOException {
-    Ring.Party party = party(file);
-    if (party.role() != Role.REQUESTER
-        && new NodeProcess(folder.node(party.name())).find().isPresent()) {
-      throw new AdminException(
-          Reason.LOCAL,
-          "%s is running here: stop it first, in a local ring with 'countersign node kill %s'"
-              .formatted(party.name(), party.name()));
-    }
-    if (Parties.isHere(folder, party) && !replace) {
-      throw new AdminException(
-          Reason.LOCAL,
-          "%s exists, and is newer than any backup: if it is damaged, add --replace, which moves it aside"
-              .formatted(Parties.place(folder, party)));
-    }
-  }
-
   /** Deletes the decrypted files of restores, including those that were killed. */
   static void deleteStaged(RingFolder folder) throws IOException {
     for (Path staged : folder.stagedRestores()) {
@@ -108,14 +87,16 @@ final class Restorer {
    *
    * @param confirm gets the settings that reach outside a directory, before any party is in place
    */
-  List<Ticket> restore(List<BackupFile> files, List<byte[]> keys, Consumer<List<String>> confirm)
+  List<Ticket> restore(
+      List<RestorePreview> opened, ReplacedNodes replaced, Consumer<List<String>> confirm)
       throws IOException {
     Path workspace = workspace(home, known.ring().name());
+    List<BackupFile> files = opened.stream().map(RestorePreview::file).toList();
     List<Ticket> tickets = new ArrayList<>();
     try {
       List<String> outside = new ArrayList<>();
-      for (int i = 0; i < files.size(); i++) {
-        outside.addAll(unpack(files.get(i), keys.get(i)));
+      for (RestorePreview backup : opened) {
+        outside.addAll(unpack(backup));
       }
       confirm.accept(outside);
       for (BackupFile file : files) {
@@ -124,12 +105,17 @@ final class Restorer {
         Ticket ticket = Ticket.of(file);
         PrivateFiles.create(staged.resolve(Ticket.FILE), ticket.text() + "\n");
         prepare(Parties.config(staged, party), party, ticket);
+        tickets.add(ticket);
+      }
+      replaced.stop(files);
+      for (Ticket ticket : tickets) {
+        Ring.Party party = Parties.require(known.ring(), ticket.party());
+        Path staged = folder.stagedRestore(party.name());
         if (party.role() == Role.SERVICE) {
           StoreRescue.carryOver(Parties.place(folder, party), staged, ticket.copy(), listener);
         }
         syncDirectories(staged);
         install(staged, party, workspace);
-        tickets.add(ticket);
       }
     } finally {
       deleteStaged(folder);
@@ -137,20 +123,18 @@ final class Restorer {
     return tickets;
   }
 
-  private List<String> unpack(BackupFile file, byte[] key) throws IOException {
+  private List<String> unpack(RestorePreview backup) throws IOException {
+    BackupFile file = backup.file();
     Ring.Party party = party(file);
     Path staged = folder.stagedRestore(party.name());
     if (token.isPresent() && SecretMove.ROLES.contains(party.role())) {
       TokenKey under = Protection.enrol(staged, token.get(), party.name()).key();
       listener.progress(party.name() + ": " + SecretMove.summary(Optional.of(under)));
-    } else if (Files.exists(Parties.place(folder, party).resolve(Protection.FILE))) {
-      listener.progress(
-          "WARNING: "
-              + party.name()
-              + " had a token, but without --token its secrets are restored as plain files");
+    } else if (token.isPresent()) {
+      listener.progress(party.name() + ": only devices and approvers' nodes can have a token");
     }
-    Archive.Visitor unpacker = Archive.into(PrivateFiles.folder(staged));
-    file.open(key, content -> Archive.read(content, unpacker));
+    Archive.Visitor unpacker = Archive.into(PrivateFiles.folder(staged), backup.secrets());
+    file.open(backup.key(), content -> Archive.read(content, unpacker));
     // Commands would signal the processes that its pid files name.
     PrivateFiles.deleteTree(new RingFolder.NodeFolder(staged).run());
     known.writeTo(staged);
@@ -255,7 +239,7 @@ final class Restorer {
       Path remains = workspace.resolve(party.name() + ".remains-" + clock.millis());
       PrivateFiles.move(place, remains);
       listener.progress(
-          "what was left of %s is in %s: destroy it once it is not needed as evidence"
+          "what was left of %s is in %s: destroy it once every key signs, unless it is needed as evidence"
               .formatted(party.name(), remains));
     }
     PrivateFiles.move(staged, place);

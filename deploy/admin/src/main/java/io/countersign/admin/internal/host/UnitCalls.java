@@ -31,6 +31,8 @@ public final class UnitCalls implements Closeable {
   public enum Verb {
     START,
     RESTART,
+    /** Stops a node that a restore replaces. Root starts its successor when the command ends. */
+    STOP,
     /** The command has installed the node, which need not run. */
     LEAVE_OFF,
     /** Restarts the unit that renews backups. The name is that of a ring. */

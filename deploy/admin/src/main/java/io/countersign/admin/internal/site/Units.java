@@ -64,6 +64,15 @@ public final class Units {
       renewBackups(node, home);
       return;
     }
+    if (verb == UnitCalls.Verb.STOP) {
+      if (!succeeds(List.of("systemctl", "stop", unit(node)), Listener.SILENT)) {
+        throw new AdminException(
+            Reason.LOCAL,
+            "systemd could not stop %s: stop it yourself, and repeat this command"
+                .formatted(unit(node)));
+      }
+      return;
+    }
     if (!node.endsWith(RingSites.APPROVERS_SUFFIX) || !SiteHome.installed(home).containsKey(node)) {
       throw new AdminException(
           Reason.LOCAL,

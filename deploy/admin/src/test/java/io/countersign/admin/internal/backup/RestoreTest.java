@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -133,6 +134,17 @@ class RestoreTest {
 
     assertThat(RestoreRecord.holdersBeside(ring, all.subList(0, 1))).hasSameElementsAs(all);
     assertThat(RestoreRecord.holdersBeside(ring, List.of())).isEmpty();
+  }
+
+  @Test
+  void aKeyIsNotRefreshedIfAHolderCouldNotBackUpItsNewShare() {
+    List<String> keys = List.of(TestRing.MAIN);
+
+    assertThat(RestoreRecord.withBackups(ring, keys, Map.of("other", "it fails"), lines::add))
+        .isEqualTo(keys);
+    assertThat(RestoreRecord.withBackups(ring, keys, Map.of(DEVICE, "it fails"), lines::add))
+        .isEmpty();
+    assertThat(lines).singleElement().asString().contains("key refresh main");
   }
 
   @Test

@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.backup;
 
+import io.countersign.admin.internal.backup.BackupSource;
 import io.countersign.admin.internal.backup.Backups;
 import io.countersign.admin.internal.backup.Copies;
 import io.countersign.admin.internal.backup.CustodianCards;
 import io.countersign.admin.internal.backup.Release;
 import io.countersign.admin.internal.backup.Restore;
-import io.countersign.admin.internal.backup.RestoreRecord;
 import io.countersign.admin.internal.backup.StandbyWatch;
 import io.countersign.admin.internal.backup.Ticket;
 import io.countersign.admin.internal.file.OutputFile;
@@ -14,6 +14,7 @@ import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
+import io.countersign.deploy.cli.internal.options.PastConverter;
 import io.countersign.deploy.cli.internal.options.ProposerOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.TokenOptions;
@@ -26,6 +27,7 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -59,8 +61,26 @@ public final class RestoreCommand implements Callable<Integer> {
   @Mixin private Custodians custodians = new Custodians();
   @Mixin private RestoreRecordOptions record = new RestoreRecordOptions();
 
-  @Parameters(paramLabel = "FILE", description = "A backup; at most one for each member.")
+  @Parameters(
+      paramLabel = "FILE|NAME",
+      description =
+          "A backup, at most one for each member; or a node, for its newest renewed file on this host.")
   private List<Path> paths = new ArrayList<>();
+
+  @Option(
+      names = "--via",
+      paramLabel = "COMMAND",
+      description =
+          "Take the nodes' files from the store that this command reaches, such as 'ssh USER@HOST', and renew them there again. Without NAME, restore all its nodes.")
+  private Optional<String> via = Optional.empty();
+
+  @Option(
+      names = "--before",
+      paramLabel = "TIME",
+      converter = PastConverter.Moment.class,
+      description =
+          "Take only files that were stored before this time, such as 2026-01-06T17:00Z, or 3d for three days ago.")
+  private Optional<Instant> before = Optional.empty();
 
   @Option(
       names = "--piece",
@@ -68,7 +88,10 @@ public final class RestoreCommand implements Callable<Integer> {
       description = "A custodian's answer to the request. Repeat it for each.")
   private List<Path> answers = new ArrayList<>();
 
-  @Option(names = "--replace", description = "Move the member's damaged directory aside.")
+  @Option(
+      names = "--replace",
+      description =
+          "Move the member's damaged directory aside, which cannot be undone. Keep its node running: one given by NAME is stopped once its backup has opened.")
   private boolean replace;
 
   @Option(
@@ -88,12 +111,23 @@ public final class RestoreCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    if ((via.isPresent() || before.isPresent()) && (whenDown.isPresent() || store.isPresent())) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--via and --before go with neither --when-down nor --store-only");
+    }
     if (whenDown.isPresent()) {
       return standBy(whenDown.get());
     }
     paths = Backups.among(paths, Path.of(REQUEST), answers);
-    if (!paths.isEmpty() && !options.folder().exists()) {
-      options.defaultToRingOfFile(Backups.ringOf(paths.get(0)));
+    Optional<BackupSource> source =
+        BackupSource.of(paths, via, before).filter(one -> store.isEmpty());
+    if (!options.folder().exists()) {
+      Optional<Path> welcome = trust.value().welcome();
+      if (source.isEmpty() && !paths.isEmpty()) {
+        options.defaultToRingOfFile(Backups.ringOf(paths.get(0)));
+      } else if (source.isPresent() && welcome.isPresent()) {
+        options.defaultToRingOfFile(BackupSource.ringOf(welcome.get()));
+      }
     }
     Restore restore =
         new Restore(
@@ -107,14 +141,16 @@ public final class RestoreCommand implements Callable<Integer> {
     Restore.Result result =
         store.isPresent()
             ? restore.store(paths, store.get().toAbsolutePath())
-            : restore.parties(paths, replace);
+            : source.isPresent()
+                ? restore.nodes(source.get(), replace)
+                : restore.parties(paths, replace);
     if (result instanceof Restore.NeedsPieces needs) {
       return ask(needs.request());
     }
     if (result instanceof Restore.StoreWritten written) {
       return print(written);
     }
-    return finish(((Restore.Restored) result).tickets());
+    return finish((Restore.Restored) result);
   }
 
   private int standBy(Duration downtime) throws IOException, InterruptedException {
@@ -135,8 +171,7 @@ public final class RestoreCommand implements Callable<Integer> {
             record.listener(options),
             token.choice());
     return finish(
-        ((Restore.Restored) new StandbyWatch(restore, paths.get(0), downtime).takeOver(replace))
-            .tickets());
+        (Restore.Restored) new StandbyWatch(restore, paths.get(0), downtime).takeOver(replace));
   }
 
   private int ask(Release.Request request) throws InterruptedException {
@@ -169,14 +204,18 @@ public final class RestoreCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  private int finish(List<Ticket> tickets) throws IOException, InterruptedException {
+  private int finish(Restore.Restored restored) throws IOException, InterruptedException {
+    List<Ticket> tickets = restored.tickets();
+    if (restored.storeFails()) {
+      record.keepShares();
+    }
     RingFolder folder = options.existing();
     if (folder.hasRequester() && new LocalRing(folder).supervisor().isPresent()) {
       return record.sign(options, Optional.empty(), tickets);
     }
     Console.say(
         "start the restored nodes with their service, or a local ring with 'countersign up'");
-    Console.say(RestoreRecord.next(tickets));
+    Console.say(record.next(tickets));
     return pending(Map.of("restored", tickets.stream().map(Ticket::text).toList()));
   }
 
@@ -193,7 +232,7 @@ public final class RestoreCommand implements Callable<Integer> {
       name = "confirm",
       description = {
         "Have the record signed that lists a restore.",
-        "The record also refreshes each key of the restored devices whose holders are all up.",
+        "The record also refreshes each key of the restored devices whose holders are all up, unless the token or the backup store of one fails. A refresh cannot be undone.",
         ChangeOptions.EXITS
       },
       mixinStandardHelpOptions = true)

@@ -29,6 +29,16 @@ final class RestoreRecordOptions {
     unattended = true;
   }
 
+  /** Acts as {@code --no-refresh} does. */
+  void keepShares() {
+    noRefresh = true;
+  }
+
+  /** Returns the step that finishes these restores elsewhere. */
+  String next(List<Ticket> tickets) {
+    return RestoreRecord.next(tickets, !noRefresh);
+  }
+
   Listener listener(RingOptions options) {
     return unattended ? Console::say : change.confirmation().listener(options.isNonInteractive());
   }

@@ -7,8 +7,12 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoUnit;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
@@ -29,6 +33,36 @@ public final class PastConverter {
     @Override
     public String convert(String typed) {
       return seconds(typed.strip(), LocalTime.MAX);
+    }
+  }
+
+  /**
+   * As {@link Start}, and also reads times as logs show them. Without a zone, it is this host's.
+   */
+  public static final class Moment implements ITypeConverter<Instant> {
+    private static final Pattern TIME =
+        Pattern.compile(
+            "(?i)(\\d{4}-\\d\\d-\\d\\d)[T ](\\d\\d?)(:\\d\\d(?::[\\d.]+)?) ?(Z|UTC|GMT|[+-][\\d:]+)?");
+
+    @Override
+    public Instant convert(String typed) {
+      String text = typed.replaceAll("[\\s\\h]+", " ").strip().replaceFirst(" ago$", "");
+      Matcher parts = TIME.matcher(text);
+      if (!parts.matches()) {
+        return Instant.ofEpochSecond(Long.parseLong(seconds(text, LocalTime.MIN)));
+      }
+      try {
+        String zone = parts.group(4);
+        return LocalDate.parse(parts.group(1))
+            .atTime(
+                LocalTime.parse("00" + parts.group(3)).withHour(Integer.parseInt(parts.group(2))))
+            .atZone(
+                zone == null ? ZoneId.systemDefault() : ZoneId.of(zone.toUpperCase(Locale.ROOT)))
+            .toInstant()
+            .truncatedTo(ChronoUnit.SECONDS);
+      } catch (DateTimeException e) {
+        throw new TypeConversionException("there is no time '" + Name.printable(text) + "'");
+      }
     }
   }
 

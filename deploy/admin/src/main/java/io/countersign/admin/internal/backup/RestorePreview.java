@@ -1,0 +1,55 @@
+package io.countersign.admin.internal.backup;
+
+import io.countersign.admin.AdminException;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A backup that was opened in memory, so that a restore can warn or refuse before it writes a
+ * secret or stops a node.
+ *
+ * @param key the backup's key, which the restore wipes
+ * @param damage the reason why a share is unusable, if one is
+ */
+@SuppressWarnings("ArrayRecordComponent") // The key must be wipeable.
+record RestorePreview(
+    BackupFile file, byte[] key, Optional<FormerProtection> protection, Optional<String> damage) {
+  static RestorePreview of(Ring ring, BackupFile file, byte[] key) throws IOException {
+    List<FormerProtection> found = new ArrayList<>();
+    ShareCheck shares = new ShareCheck();
+    Archive.Visitor reader =
+        (name, entry) -> {
+          if (name.equals(FormerProtection.ENTRY) && found.isEmpty()) {
+            found.add(FormerProtection.read(entry));
+          } else {
+            shares.entry(name, entry);
+          }
+        };
+    try {
+      file.open(key.clone(), content -> Archive.read(content, reader));
+      return new RestorePreview(file, key, found.stream().findFirst(), damage(ring, file, shares));
+    } finally {
+      shares.forget();
+    }
+  }
+
+  private static Optional<String> damage(Ring ring, BackupFile file, ShareCheck shares) {
+    List<Ring.KeySet> keys = CopyState.usableKeys(ring, Copies.entry(ring, file));
+    try {
+      shares.require(file.header().party(), keys);
+      return Optional.empty();
+    } catch (AdminException | EvidenceException e) {
+      return Optional.of("in " + file.path().getFileName() + ", " + Causes.of(e));
+    }
+  }
+
+  List<String> secrets() {
+    return protection.map(FormerProtection::secrets).orElse(List.of());
+  }
+}
