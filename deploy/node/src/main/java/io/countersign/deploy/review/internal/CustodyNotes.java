@@ -11,12 +11,7 @@ import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.thresholdrsa.Family;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /** Works out what a change of custody does to shares, backups and those who can reach them. */
 final class CustodyNotes {
@@ -36,7 +31,7 @@ final class CustodyNotes {
       notes.resharing(key);
       notes.unlock(key.name());
       notes.lockCards(before, after, key);
-      notes.custodians(key, before.key(key.name()).isEmpty());
+      notes.notes.addAll(CopyAccess.between(before, after, key));
     }
     notes.devices();
     notes.renewals();
@@ -67,7 +62,7 @@ final class CustodyNotes {
 
   private void addStale(List<String> details, KeyRecord key) {
     List<String> stale =
-        copiesWith(key).stream()
+        CopyAccess.present(is, key).stream()
             .filter(c -> !RenewingBackups.follows(c))
             .map(c -> c.kind() + " " + c.id() + " of " + c.party())
             .toList();
@@ -88,6 +83,7 @@ final class CustodyNotes {
     }
     List<String> details = new ArrayList<>();
     details.add("its public key stays, and its present shares are destroyed");
+    details.add("this cannot be undone, and earlier backup files no longer restore it");
     if (ordered) {
       Custody.Reshare order = is.reshare(name).orElseThrow();
       List<String> old = key.devices().stream().map(KeyRecord.Device::name).toList();
@@ -167,77 +163,6 @@ final class CustodyNotes {
               .formatted(String.join(", ", ending), key.name()),
           List.of("new cards count only once it is unlocked, so do that before the next change"));
     }
-  }
-
-  /** Warns if the current copies hold a threshold of shares, once a change adds to them. */
-  private void custodians(KeyRecord key, boolean isNew) {
-    List<Custody.Copy> copies = copiesWith(key);
-    if (was.copies().containsAll(copies)
-        && !(isNew && copies.stream().anyMatch(RenewingBackups::renews))) {
-      return;
-    }
-    Set<String> group =
-        copies.stream()
-            .flatMap(copy -> copy.custodians().stream())
-            .map(this::holder)
-            .collect(Collectors.toCollection(TreeSet::new));
-    if (opened(copies, group) < key.threshold()) {
-      return;
-    }
-    // Those in the fewest copies go first. What is left is a set of which nobody is spare.
-    List<String> order = new ArrayList<>(group);
-    order.sort(
-        Comparator.comparingLong(
-            name -> copies.stream().filter(c -> held(c, Set.of(name)) > 0).count()));
-    for (String name : order) {
-      Set<String> without = new HashSet<>(group);
-      without.remove(name);
-      if (opened(copies, without) >= key.threshold()) {
-        group.remove(name);
-      }
-    }
-    note(
-        "key",
-        key.name(),
-        "WARNING: custodians can then gather the %d shares that key %s needs"
-            .formatted(key.threshold(), key.name()),
-        List.of(
-            "with the copies, these are enough: " + String.join(", ", group),
-            is.isLocked(key.name())
-                ? "with the cards that unlock those shares, they could sign outside the ring"
-                : "they could sign outside the ring, with no approval and no log"));
-  }
-
-  private long opened(List<Custody.Copy> copies, Set<String> group) {
-    return copies.stream()
-        .filter(copy -> held(copy, group) >= copy.need())
-        .map(Custody.Copy::party)
-        .distinct()
-        .count();
-  }
-
-  private long held(Custody.Copy copy, Set<String> group) {
-    return copy.custodians().stream().filter(one -> group.contains(holder(one))).count();
-  }
-
-  /** One card can be listed under several names. Returns the first. */
-  private String holder(Custody.Custodian custodian) {
-    return is.copies().stream()
-        .flatMap(copy -> copy.custodians().stream())
-        .filter(one -> one.agreement().equalsIgnoreCase(custodian.agreement()))
-        .findFirst()
-        .orElse(custodian)
-        .name();
-  }
-
-  private List<Custody.Copy> copiesWith(KeyRecord key) {
-    return is.copies().stream()
-        .filter(
-            copy ->
-                RenewingBackups.follows(copy)
-                    ? key.quorums().containsKey(copy.party())
-                    : copy.keyIds().stream().anyMatch(key.families()::containsValue))
-        .toList();
   }
 
   private void renewals() {
