@@ -7,6 +7,7 @@ import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.file.Leftovers;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.survey.SeenTokens;
 import io.countersign.coordinator.internal.assessment.Cures;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -166,6 +167,10 @@ public final class Backups {
   /** Removes copies from the record. */
   public static ChangeResult forget(RingUpdater updater, List<String> ids)
       throws IOException, InterruptedException {
+    IrreversibleSteps check = IrreversibleSteps.of(updater);
+    check
+        .forgetting(ids, new SeenTokens(updater.folder()).with(check.tokens()))
+        .forEach(updater::progress);
     return updater.apply(
         ring -> {
           RingChange fewer = RingChange.of(ring);

@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.device;
 
 import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.backup.IrreversibleSteps;
 import io.countersign.admin.internal.backup.ReceiptExchange;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.policy.Names;
@@ -58,6 +59,7 @@ final class OrderCheck {
     }
     notes(ring, after, new SeenTokens(updater.folder()).with(signs.deviceTokens()))
         .forEach(updater::progress);
+    IrreversibleSteps.of(updater).resharing(after.policy().custody()).forEach(updater::progress);
   }
 
   private static Facts facts(RingUpdater updater, Signs signs) throws InterruptedException {

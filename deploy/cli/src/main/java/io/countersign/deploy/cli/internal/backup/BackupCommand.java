@@ -161,7 +161,7 @@ public final class BackupCommand implements Callable<Integer> {
       name = "forget",
       description = {
         "Remove destroyed copies from the ring's record.",
-        "They can no longer be restored. A file that still exists can still be opened by its custodians.",
+        "This cannot be undone: they can no longer be restored. A file that still exists can still be opened by its custodians.",
         ChangeOptions.EXITS
       },
       mixinStandardHelpOptions = true)

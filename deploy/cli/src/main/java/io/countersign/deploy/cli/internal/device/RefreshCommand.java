@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Replace the shares of a key, now or on a schedule.",
       "The public key, threshold and devices stay. Old shares are destroyed, and copies of them do"
-          + " not combine with new ones. See docs/administer/devices.md.",
+          + " not combine with new ones. This cannot be undone. See docs/administer/devices.md.",
       "Example: countersign key refresh main",
       "Example: countersign key refresh --all --every 90d",
       ChangeOptions.EXITS

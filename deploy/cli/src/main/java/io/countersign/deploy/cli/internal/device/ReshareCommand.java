@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Give a key another threshold or other devices.",
       "The public key stays, and the key is never brought together. Signing goes on meanwhile. A"
-          + " device that is left out stays in the ring. See docs/administer/devices.md.",
+          + " device that is left out stays in the ring. Old shares are destroyed, which cannot be undone. See docs/administer/devices.md.",
       "Example: countersign key reshare main --threshold 2 --devices amber,basalt,cobalt",
       ChangeOptions.EXITS
     },
