@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 public final class RequesterFiles {
   private static final Pattern NAME =
       Pattern.compile("(?m)^\\s*requester\\s*[=:]\\s*\"?([a-z0-9-]+)");
+  private static final List<String> SECRETS = List.of("identity.pem", "tls.p12", "tls.passphrase");
   private static final Duration PROBE = Duration.ofSeconds(3);
 
   private RequesterFiles() {}
@@ -84,6 +85,9 @@ public final class RequesterFiles {
         return lost(
             folder, "there is none in " + folder.path(), "this machine is to replace a lost one");
       }
+      if (!Files.notExists(folder.clientConfig())) {
+        return inaccessible(folder, "this user cannot open " + directory(folder));
+      }
       boolean wasHere = Files.exists(directory(folder));
       return wasHere || folder.nodeNames().isEmpty()
           ? lost(
@@ -94,8 +98,8 @@ public final class RequesterFiles {
     }
     Optional<String> damage = damage(folder);
     if (damage.isPresent()) {
-      return lost(
-          folder, "its files cannot be used (" + damage.get() + ")", "they cannot be repaired");
+      String text = "its files cannot be used (" + damage.get() + ")";
+      return inaccessible(folder, text).or(() -> lost(folder, text, "they cannot be repaired"));
     }
     try (Session own = Session.open(folder)) {
       for (int i = 0; i < own.config().coordinators().size(); i++) {
@@ -194,6 +198,27 @@ public final class RequesterFiles {
     Optional<String> name = name(folder);
     List<Step> steps = new ArrayList<>(List.of(cure(name).onlyIf(condition)));
     steps.addAll(fromBackup(folder, name));
+    return fault(name, text, steps);
+  }
+
+  /** Returns a finding if owners or modes are wrong, which needs no new keys. */
+  private static Optional<Finding> inaccessible(RingFolder folder, String text) {
+    Path keys = directory(folder).resolve("keys");
+    Stream<Path> suspects =
+        Stream.of(directory(folder), keys)
+            .filter(one -> !Files.isExecutable(one))
+            .findFirst()
+            .map(Stream::of)
+            .orElseGet(
+                () ->
+                    Stream.concat(
+                        Stream.of(folder.clientConfig()).filter(one -> !Files.isReadable(one)),
+                        SECRETS.stream().map(keys::resolve)));
+    List<Step> steps = suspects.flatMap(one -> AccessRepair.of(one).stream()).toList();
+    return steps.isEmpty() ? Optional.empty() : fault(name(folder), text, steps);
+  }
+
+  private static Optional<Finding> fault(Optional<String> name, String text, List<Step> steps) {
     return Optional.of(
         new Finding(
             FindingCause.REQUESTER_LOST,

@@ -2,6 +2,7 @@ package io.countersign.deploy.doctor.internal;
 
 import io.countersign.admin.internal.card.CardReport;
 import io.countersign.admin.internal.card.Cards;
+import io.countersign.admin.internal.session.AccessRepair;
 import io.countersign.admin.internal.session.Proposer;
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.CardException;
@@ -18,8 +19,12 @@ import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.client.internal.CardConnection;
 import io.countersign.deploy.client.internal.HeldState;
 import io.countersign.deploy.doctor.Diagnosis;
+import io.countersign.protocol.engine.internal.token.ProtectedFiles;
+import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.internal.text.Causes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -35,6 +40,8 @@ import java.util.stream.Stream;
  * @param approver the name that the user gave, or empty
  */
 public record CardCheck(Proposer holder, String card, String approver) {
+  private static final int HEAD_BYTES = 4096;
+
   public Examination examine() throws InterruptedException {
     List<Finding> findings = new ArrayList<>();
     Diagnosis result;
@@ -63,14 +70,32 @@ public record CardCheck(Proposer holder, String card, String approver) {
     try {
       known = location.publicData();
     } catch (CardException e) {
-      if (location.file().filter(Files::isReadable).isEmpty()) {
-        throw e;
-      }
-      return replace(FindingCause.CARD_LOST, name, Causes.of(e), location);
+      Path file = location.file().filter(CardCheck::mayBeCard).orElseThrow(() -> e);
+      List<Step> repair = AccessRepair.of(file);
+      return repair.isEmpty()
+          ? replace(FindingCause.CARD_LOST, name, Causes.of(e), location)
+          : fault(FindingCause.CARD_UNREACHABLE, name, Causes.of(e), repair);
     }
     Optional<Finding> held =
         known.flatMap(one -> ofCopies(CardReport.of(one).at(location), location));
     return held.isPresent() ? held : atRing(location);
+  }
+
+  /** Returns false for a path that was named by mistake, and for a node's file under its token. */
+  private static boolean mayBeCard(Path file) {
+    if (!Files.isReadable(file)) {
+      return true;
+    }
+    if (!Files.isRegularFile(file)) {
+      return false;
+    }
+    try (var in = Files.newInputStream(file)) {
+      return !ProtectedFiles.isEncrypted(file)
+          && !new String(in.readNBytes(HEAD_BYTES), StandardCharsets.UTF_8)
+              .contains(Enrolment.LABEL);
+    } catch (IOException damaged) {
+      return true;
+    }
   }
 
   private static String nameOfFile(CardLocation location) {
