@@ -1,6 +1,7 @@
 package io.countersign.protocol.engine;
 
 import io.countersign.protocol.engine.internal.token.ProtectedFiles;
+import io.countersign.protocol.internal.io.FileTooLongException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
@@ -106,8 +107,7 @@ public final class SecretFile {
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
       while (channel.read(to) >= 0) {
         if (!to.hasRemaining()) {
-          throw new IOException(
-              file + " is too long: a file of this kind has at most " + maxBytes + " bytes");
+          throw new FileTooLongException(file, maxBytes);
         }
       }
     }

@@ -5,6 +5,7 @@ import static io.countersign.deploy.keyfile.PemBlock.damaged;
 import io.countersign.deploy.keyfile.internal.KeyLocation;
 import io.countersign.deploy.keyfile.internal.OpenPgpIdentity;
 import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.internal.io.FileTooLongException;
 import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
 import io.countersign.protocol.thresholdrsa.ImportedKey;
@@ -116,7 +117,7 @@ public final class RsaKeyFile {
     try {
       return ForeignKeys.unwrapped(SecretFile.readText(file));
     } catch (IOException e) {
-      if (String.valueOf(e.getMessage()).startsWith(file + " is too long")) {
+      if (e instanceof FileTooLongException) {
         throw new IOException(
             e.getMessage()
                 + ". For an OpenPGP key, give the output of 'gpg --export-options export-minimal,no-export-attributes --export-secret-keys KEY'",

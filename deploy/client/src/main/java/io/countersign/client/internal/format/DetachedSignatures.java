@@ -22,8 +22,6 @@ public final class DetachedSignatures {
 
   private static final int MOST_NAME_CHARS = 120;
 
-  private static final String UNSUPPORTED = "unsupported form: ";
-  private static final String UNSIGNED = "not signed: ";
   private static final Pattern BOUNDARY =
       Pattern.compile("-----(?:BEGIN|END) (PGP SIGNATURE|SSH SIGNATURE|CMS|PKCS7)");
 
@@ -87,12 +85,27 @@ public final class DetachedSignatures {
 
   /** Returns the failure for an intact file whose place for a signature is empty. */
   public static FormatException unsigned(String cause) {
-    return new FormatException(FormatException.Kind.BAD_SIGNATURE, UNSIGNED + cause);
+    return because(new Unsigned(), FormatException.Kind.BAD_SIGNATURE, "not signed: " + cause);
   }
 
   /** Returns the failure for a signature that was not checked, and so is neither good nor bad. */
   public static FormatException unsupported(String form, String step) {
-    return new FormatException(UNSUPPORTED + form + ": " + step);
+    return because(
+        new Unsupported(), FormatException.Kind.INPUT, "unsupported form: " + form + ": " + step);
+  }
+
+  private static final class Unsigned extends Exception {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private static final class Unsupported extends Exception {
+    private static final long serialVersionUID = 1L;
+  }
+
+  private static FormatException because(Exception cause, FormatException.Kind kind, String text) {
+    FormatException failure = new FormatException(kind, text);
+    failure.initCause(cause);
+    return failure;
   }
 
   public static FormatException unsupportedHash() {
@@ -107,16 +120,16 @@ public final class DetachedSignatures {
   }
 
   /**
-   * Returns true for a result of {@link #unsupported}. The public kinds are fixed, so its text
+   * Returns true for a result of {@link #unsupported}. The public kinds are fixed, so its cause
    * marks it.
    */
   public static boolean isUnsupported(FormatException failure) {
-    return String.valueOf(failure.getMessage()).startsWith(UNSUPPORTED);
+    return failure.getCause() instanceof Unsupported;
   }
 
   /** Returns true for a result of {@link #unsigned}. */
   public static boolean isUnsigned(FormatException failure) {
-    return String.valueOf(failure.getMessage()).startsWith(UNSIGNED);
+    return failure.getCause() instanceof Unsigned;
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -13,9 +14,19 @@ import java.util.stream.Stream;
  * @param names the entries concerned
  * @param text the change in one line
  * @param details further lines
+ * @param field the label of the one field that it edits, or empty
  */
 public record Change(
-    String action, String kind, List<String> names, String text, List<String> details) {
+    String action,
+    String kind,
+    List<String> names,
+    String text,
+    List<String> details,
+    @JsonIgnore String field) {
+  public Change(String action, String kind, List<String> names, String text, List<String> details) {
+    this(action, kind, names, text, details, "");
+  }
+
   public Change {
     names = names.stream().map(SafeText::line).toList();
     text = SafeText.line(text);

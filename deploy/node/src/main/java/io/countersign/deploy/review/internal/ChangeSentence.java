@@ -69,10 +69,9 @@ final class ChangeSentence {
 
   /** A new key's approvers are part of its addition. */
   private static boolean isRightToNewKey(Change change, Configuration before) {
-    String start = "change " + Entries.RIGHT;
-    return change.text().startsWith(start)
+    return change.field().startsWith(Entries.RIGHT)
         && before.record().keys().stream()
-            .noneMatch(key -> change.text().startsWith(start + key.metadata().name() + " "));
+            .noneMatch(key -> change.field().equals(Entries.RIGHT + key.metadata().name()));
   }
 
   /** Returns the words that precede a change's names. */

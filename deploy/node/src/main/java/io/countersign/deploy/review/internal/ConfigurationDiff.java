@@ -175,13 +175,13 @@ public record ConfigurationDiff(List<Change> changes) {
     }
     String head = "change " + label + " of " + who;
     if (byValue.size() == 1) {
-      return new Change("change", kind, names, head + ": " + transition(edits), List.of());
+      return new Change("change", kind, names, head + ": " + transition(edits), List.of(), label);
     }
     List<String> details =
         byValue.values().stream()
             .map(same -> String.join(", ", distinct(same, Edit::name)) + ": " + transition(same))
             .toList();
-    return new Change("change", kind, names, head, details);
+    return new Change("change", kind, names, head, details, label);
   }
 
   private static String transition(List<Edit> sameValue) {

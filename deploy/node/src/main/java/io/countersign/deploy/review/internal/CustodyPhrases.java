@@ -114,7 +114,7 @@ final class CustodyPhrases {
     if (agents.stream()
         .skip(before.record().agents().size())
         .allMatch(one -> joining.contains(one.device()))) {
-      rest.removeIf(change -> change.text().startsWith("change devices of approver "));
+      rest.removeIf(change -> change.kind().equals("approver") && change.field().equals("devices"));
     }
     Map<String, List<String>> keys = new LinkedHashMap<>();
     for (Custody.Reshare order : orders) {
