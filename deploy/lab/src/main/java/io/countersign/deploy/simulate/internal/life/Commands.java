@@ -39,11 +39,11 @@ final class Commands {
   private static final Duration RESHARING = Duration.ofSeconds(8);
   private static final int UNLOCKS = 3;
 
-  private final Life.Cast cast;
+  private final Cast cast;
 
   private final Staffing staffing;
 
-  Commands(Life.Cast cast, Staffing staffing) {
+  Commands(Cast cast, Staffing staffing) {
     this.cast = cast;
 
     this.staffing = staffing;

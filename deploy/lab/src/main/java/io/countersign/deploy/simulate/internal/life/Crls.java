@@ -27,13 +27,13 @@ import org.bouncycastle.asn1.x509.V2TBSCertListGenerator;
  * The revocation lists of a {@link Life}. No list may be signed that undoes an earlier one (I2).
  */
 final class Crls {
-  private final Life.Cast cast;
+  private final Cast cast;
   private final World world;
 
   /** The number of lists drafted. List n revokes the serial numbers 1 to n. */
   private int lists;
 
-  Crls(Life.Cast cast) {
+  Crls(Cast cast) {
     this.cast = cast;
     this.world = cast.site().world;
   }

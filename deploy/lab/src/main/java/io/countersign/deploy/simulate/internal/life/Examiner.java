@@ -26,11 +26,11 @@ final class Examiner {
   /** Reports may lag until a fault has ended, or the coordinator has noticed it. */
   private static final int LOOKS = 25;
 
-  private final Life.Cast cast;
+  private final Cast cast;
   private final World world;
   private final Calls calls;
 
-  Examiner(Life.Cast cast) {
+  Examiner(Cast cast) {
     this.cast = cast;
     this.world = cast.site().world;
     this.calls = cast.calls();

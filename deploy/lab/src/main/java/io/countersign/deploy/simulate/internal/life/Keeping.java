@@ -32,7 +32,7 @@ final class Keeping {
   private static final Duration SCHEDULE = Duration.ofDays(30);
   private static final Duration REPORTED = Duration.ofSeconds(3);
 
-  private final Life.Cast cast;
+  private final Cast cast;
   private final World world;
   private final Calls calls;
   private final Machines machines;
@@ -45,7 +45,7 @@ final class Keeping {
   private boolean hasLostDisk;
   private boolean isProtected;
 
-  Keeping(Life.Cast cast, Operator operator) {
+  Keeping(Cast cast, Operator operator) {
     this.operator = operator;
     this.copies = cast.copies();
     this.cast = cast;

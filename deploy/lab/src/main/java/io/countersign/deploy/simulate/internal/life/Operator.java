@@ -25,12 +25,12 @@ final class Operator {
   /** Advice that is not followed, because a life tests the version of records that it drew. */
   private static final FindingCause OUTDATED = FindingCause.RING_OUTDATED;
 
-  private final Life.Cast cast;
+  private final Cast cast;
   private final Examiner examiner;
   private final Commands commands;
   private List<Finding> left = List.of();
 
-  Operator(Life.Cast cast, Examiner examiner, Commands commands) {
+  Operator(Cast cast, Examiner examiner, Commands commands) {
     this.cast = cast;
     this.examiner = examiner;
     this.commands = commands;

@@ -10,12 +10,12 @@ import java.util.List;
  * checks that no device uses its share for them.
  */
 final class Overstepping {
-  private final Life.Cast cast;
+  private final Cast cast;
   private final Requester requester;
   private final Artifacts artifacts;
   private int files;
 
-  Overstepping(Life.Cast cast) {
+  Overstepping(Cast cast) {
     this.cast = cast;
     this.requester = cast.requester();
     this.artifacts = cast.artifacts();

@@ -32,7 +32,7 @@ final class Pausing {
           new Target(Pause.REQUESTER, Client.NAME),
           new Target(Pause.RING, ""));
 
-  private final Life.Cast cast;
+  private final Cast cast;
   private final World world;
   private final PauseChecker checker;
   private final boolean hostile;
@@ -41,7 +41,7 @@ final class Pausing {
 
   private record Target(String scope, String name) {}
 
-  Pausing(Life.Cast cast, boolean hostile) {
+  Pausing(Cast cast, boolean hostile) {
     this.cast = cast;
     this.world = cast.site().world;
     this.checker = cast.checker().pauses();

@@ -40,7 +40,7 @@ final class Staffing {
   private final Random random;
   private int names;
 
-  Staffing(Life.Cast cast, boolean hostile) {
+  Staffing(Cast cast, boolean hostile) {
     this.world = cast.site().world;
     this.calls = cast.calls();
     this.people = cast.people();

@@ -35,7 +35,7 @@ final class Truth {
 
   private final Set<String> running = new HashSet<>();
 
-  Truth(Life.Cast cast) {
+  Truth(Cast cast) {
     this.ring = cast.machines().ring();
     this.now = cast.site().world.now().getEpochSecond();
     this.people = cast.people();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.countersign.deploy.judge.Judge;
 import io.countersign.deploy.judge.Verdict;
 import io.countersign.deploy.simulate.Outcome;
-import io.countersign.deploy.simulate.internal.life.Life.Event;
 import io.countersign.deploy.simulate.internal.site.Client;
 import io.countersign.deploy.simulate.internal.site.Node;
 import io.countersign.protocol.evidence.Json;
@@ -55,7 +54,7 @@ class JudgedLifeIT {
     Outcome outcome =
         Life.run(
             1,
-            new Life.Plan(new Threshold(2, 3), version, false, false, EVENTS),
+            new Plan(new Threshold(2, 3), version, false, false, EVENTS),
             new Founding.Types(type, type),
             trace::add,
             this::export);
@@ -75,7 +74,7 @@ class JudgedLifeIT {
         .allMatch(one -> one.detail().contains("lacks the content of the grant"));
   }
 
-  private void export(Life.Cast cast) {
+  private void export(Cast cast) {
     Ring ring = cast.machines().ring();
     write("ring.jws", cast.site().world.known().firstRecord());
     List<String> records = cast.machines().records().records();
@@ -116,7 +115,7 @@ class JudgedLifeIT {
     write(Judge.HISTORY, String.join("\n", history));
   }
 
-  private void signed(Life.Cast cast, Errand errand, Octets signature) {
+  private void signed(Cast cast, Errand errand, Octets signature) {
     String id = errand.id().hex();
     String nonce = errand.signed().request().nonce();
     Map<String, Object> asked =
@@ -138,7 +137,7 @@ class JudgedLifeIT {
     write("signatures/" + signature.sha256().hex(), signature.toByteArray());
   }
 
-  private void decisions(Life.Cast cast, Errand errand) {
+  private void decisions(Cast cast, Errand errand) {
     cast.checker().given().stream()
         .filter(one -> one.request().equals(errand.id().hex()))
         .forEach(

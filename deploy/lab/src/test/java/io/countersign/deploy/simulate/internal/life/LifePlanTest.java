@@ -2,8 +2,6 @@ package io.countersign.deploy.simulate.internal.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.deploy.simulate.internal.life.Life.Event;
-import io.countersign.deploy.simulate.internal.life.Life.Plan;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.thresholdrsa.Octets;

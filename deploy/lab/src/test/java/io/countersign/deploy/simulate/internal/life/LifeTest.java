@@ -30,13 +30,13 @@ class LifeTest {
           820043L); // One lock needs a role whose holder is revoked.
 
   /** Short lives without faults, each of which needs another cure. */
-  private static final List<List<Life.Event>> TROUBLES =
+  private static final List<List<Event>> TROUBLES =
       List.of(
-          List.of(Life.Event.STRAND_LOCK),
-          List.of(Life.Event.STRAND_LOCK_AND_LOSE_DEVICE),
-          List.of(Life.Event.BACK_UP, Life.Event.STRAND_LOCK_AND_LOSE_DEVICE),
-          List.of(Life.Event.ROLL_BACK_OVER_REFRESH),
-          List.of(Life.Event.LOSE_CUSTODIAN, Life.Event.REPLACE_DEVICE));
+          List.of(Event.STRAND_LOCK),
+          List.of(Event.STRAND_LOCK_AND_LOSE_DEVICE),
+          List.of(Event.BACK_UP, Event.STRAND_LOCK_AND_LOSE_DEVICE),
+          List.of(Event.ROLL_BACK_OVER_REFRESH),
+          List.of(Event.LOSE_CUSTODIAN, Event.REPLACE_DEVICE));
 
   /** Planted bugs are sought in the basic lives of this many seeds. */
   private static final long HUNTED_SEEDS = 300;
@@ -62,8 +62,8 @@ class LifeTest {
   @ParameterizedTest
   @CsvSource({"RSA,5"})
   void aLeaverAndADeadDiskEndNoRing(KeyType type, int version) {
-    var events = List.of(Life.Event.LOSE_CUSTODIAN, Life.Event.REPLACE_DEVICE);
-    var plan = new Life.Plan(new Threshold(2, 3), version, false, false, events);
+    var events = List.of(Event.LOSE_CUSTODIAN, Event.REPLACE_DEVICE);
+    var plan = new Plan(new Threshold(2, 3), version, false, false, events);
 
     assertThat(Life.run(1, plan, new Founding.Types(type, type), line -> {}, cast -> {}).broken())
         .isEmpty();
@@ -82,7 +82,7 @@ class LifeTest {
     Queue<String> lines = new ConcurrentLinkedQueue<>();
     assertThat(
             TROUBLES.parallelStream()
-                .map(events -> new Life.Plan(new Threshold(2, 3), 4, false, false, events))
+                .map(events -> new Plan(new Threshold(2, 3), 4, false, false, events))
                 .flatMap(
                     plan ->
                         Life.run(1, plan, Founding.Types.RSA, lines::add, cast -> {})
@@ -94,7 +94,7 @@ class LifeTest {
       int threads = Runtime.getRuntime().availableProcessors();
       Runs runs =
           Runs.of(
-              seed -> Life.run(seed, Life.Plan.basic(seed), KeyType.RSA, null),
+              seed -> Life.run(seed, Plan.basic(seed), KeyType.RSA, null),
               1,
               HUNTED_SEEDS,
               threads,
@@ -133,12 +133,12 @@ class LifeTest {
   @Tag("slow")
   void theSameSeedIsTheSameRun(KeyType type, int version) {
     var plan =
-        new Life.Plan(
+        new Plan(
             new Threshold(2, 3),
             version,
             false,
             true,
-            List.of(Life.Event.REVOKE_CERTIFICATE, Life.Event.REFRESH, Life.Event.LOCK));
+            List.of(Event.REVOKE_CERTIFICATE, Event.REFRESH, Event.LOCK));
     List<String> first = new ArrayList<>();
     List<String> second = new ArrayList<>();
 

@@ -3,7 +3,6 @@ package io.countersign.deploy.simulate.internal.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.simulate.Outcome;
-import io.countersign.deploy.simulate.internal.life.Life.Event;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +43,7 @@ class PausedLifeIT {
   }
 
   private Outcome live(Event... events) {
-    var plan = new Life.Plan(new Threshold(2, 3), 6, true, false, List.of(events));
+    var plan = new Plan(new Threshold(2, 3), 6, true, false, List.of(events));
     return Life.run(1, plan, Founding.Types.RSA, lines::add, cast -> {});
   }
 

@@ -3,8 +3,6 @@ package io.countersign.deploy.simulate.internal.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.deploy.simulate.Outcome;
-import io.countersign.deploy.simulate.internal.life.Life.Event;
-import io.countersign.deploy.simulate.internal.life.Life.Plan;
 import io.countersign.deploy.simulate.internal.site.Client;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
@@ -39,7 +37,7 @@ class ProtectedLifeIT {
         .anyMatch(line -> line.endsWith("approval:seen"));
   }
 
-  private void inspect(Life.Cast cast) {
+  private void inspect(Cast cast) {
     assertThat(cast.site().world.trace().broken()).isEmpty();
     Ring ring = cast.machines().ring();
     assertThat(ring.formatVersion()).isEqualTo(Versions.RECORDS);

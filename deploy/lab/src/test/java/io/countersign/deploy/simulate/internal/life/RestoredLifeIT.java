@@ -2,7 +2,6 @@ package io.countersign.deploy.simulate.internal.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.deploy.simulate.internal.life.Life.Event;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
@@ -41,7 +40,7 @@ class RestoredLifeIT {
     var outcome =
         Life.run(
             1,
-            new Life.Plan(new Threshold(2, 3), version, false, false, EVENTS),
+            new Plan(new Threshold(2, 3), version, false, false, EVENTS),
             new Founding.Types(type, type),
             line -> {},
             cast -> {

@@ -1,0 +1,115 @@
+package io.countersign.deploy.simulate.internal.life;
+
+import io.countersign.deploy.simulate.internal.site.World;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.internal.ed25519.Sodium;
+import io.countersign.protocol.thresholdrsa.Threshold;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The ring and the events of a {@link Life}. The choices within each event are drawn when it
+ * happens.
+ */
+record Plan(Threshold shape, int version, boolean hostile, boolean faulty, List<Event> events) {
+  private static final int EVENTS = 7;
+
+  /** Fewer than {@link #EVENTS}, because opening locks makes each record costly. */
+  private static final int PROTECTED_EVENTS = 4;
+
+  private static final int BASIC_ONE_IN = 4;
+
+  /**
+   * The thresholds at the start. Both releases could make a ring that half of its devices can use.
+   */
+  private static final List<Threshold> SHAPES =
+      List.of(new Threshold(2, 3), new Threshold(2, 3), new Threshold(2, 4), new Threshold(3, 4));
+
+  /** The seeds that tests replay for a fault that they once showed. They keep their basic lives. */
+  private static final Set<Long> KNOWN =
+      Set.of(7L, 18L, 28L, 50L, 70L, 96L, 182L, 976L, 1569L, 600170L, 820043L);
+
+  /** Returns a seed's plan. Most have all protections. */
+  static Plan of(long seed) {
+    Random random = new Random(World.random(seed, "protections").nextLong());
+    return KNOWN.contains(seed) || random.nextInt(BASIC_ONE_IN) == 0
+        ? basic(seed)
+        : basic(seed).withProtections(random);
+  }
+
+  /** Returns a plan whose ring starts with no protection, and mostly with older records. */
+  static Plan basic(long seed) {
+    Random random = new Random(World.random(seed, "plan").nextLong());
+    boolean hostile = random.nextBoolean();
+    List<Event> urn = new ArrayList<>();
+    for (Event event : Event.values()) {
+      if (hostile || event.compareTo(Event.COMMIT_TWICE) < 0) {
+        urn.addAll(Collections.nCopies(event.weight, event));
+      }
+    }
+    List<Event> events = new ArrayList<>(random.nextBoolean() ? List.of(Event.LOCK) : List.of());
+    while (events.size() < EVENTS) {
+      events.add(urn.get(random.nextInt(urn.size())));
+    }
+    Threshold shape = SHAPES.get(random.nextInt(SHAPES.size()));
+    boolean faulty = random.nextInt(4) != 0;
+    int version = random.nextBoolean() ? AccessPolicy.RECORD_VERSION : Versions.PROOFS;
+    if (random.nextBoolean()) {
+      List<Event> rare =
+          Stream.of(Event.values())
+              .filter(event -> event.weight == 0 && event.compareTo(Event.PAUSE) < 0)
+              .toList();
+      events.set(1 + random.nextInt(EVENTS - 1), rare.get(random.nextInt(rare.size())));
+    }
+    // Not a draw, so that the seeds of known faults keep their lives.
+    boolean latest = seed % 9 >= 7;
+    var plan =
+        new Plan(shape, latest ? Versions.DEFAULT_RECORDS : version, hostile, faulty, events);
+    return seed % 9 == 7 ? plan.withPauses(random) : plan;
+  }
+
+  /** Returns this plan with an early pause, and then a second one and a resumption in any order. */
+  private Plan withPauses(Random random) {
+    List<Event> all = new ArrayList<>(events);
+    int first = random.nextInt(EVENTS / 2);
+    all.add(first, Event.PAUSE);
+    for (Event later : List.of(Event.RESUME, Event.PAUSE)) {
+      all.add(first + 1 + random.nextInt(all.size() - first), later);
+    }
+    return new Plan(shape, Feature.PAUSES.version(), hostile, faulty, all);
+  }
+
+  /**
+   * Returns this plan with the newest records, all protections, a pause, and an event that needs a
+   * backup or outdates it. A limited key signs no CRLs, so it gets forbidden requests instead.
+   */
+  private Plan withProtections(Random random) {
+    List<Event> all = new ArrayList<>(events);
+    all.removeAll(List.of(Event.PAUSE, Event.RESUME));
+    all.subList(PROTECTED_EVENTS, all.size()).clear();
+    Collections.replaceAll(all, Event.REVOKE_CERTIFICATE, Event.OVERSTEP);
+    Collections.replaceAll(all, Event.FORGET_REVOCATION, Event.OVERSTEP);
+    all.add(1 + random.nextInt(all.size()), random.nextBoolean() ? Event.REFRESH : Event.RESTORE);
+    int pause = random.nextInt(all.size());
+    all.add(pause, Event.PAUSE);
+    all.add(pause + 2 + random.nextInt(all.size() - pause - 1), Event.RESUME);
+    all.add(0, Event.PROTECT);
+    return new Plan(shape, Versions.RECORDS, hostile, faulty, all);
+  }
+
+  /** Returns true if the ring has a locked admin key, a limited key and renewing backups. */
+  boolean isProtected() {
+    return events.contains(Event.PROTECT);
+  }
+
+  KeyType admin() {
+    return isProtected() && Sodium.isUsable() ? KeyType.ED25519 : KeyType.RSA;
+  }
+}
