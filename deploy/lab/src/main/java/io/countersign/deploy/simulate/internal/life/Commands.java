@@ -55,6 +55,7 @@ final class Commands {
     List<String> operands = typed.operands();
     return switch (typed.name()) {
       case "ring join" -> true; // A simulated device's keys follow from its name.
+      case "status" -> true; // The operator asks again after each plan.
       case "ring renew" -> cast.administrator().renewCards();
       case "ring take" -> cast.administrator().finishBegun();
       case "member add" -> staffing.enrol();
@@ -64,7 +65,12 @@ final class Commands {
       case "key delete" -> change(typed, ring -> Changes.deleteKey(ring, operands.get(0)));
       case "key unlock" -> cast.requester().unlock(operands.get(0));
       case "key refresh" ->
-          order(typed, (ring, order) -> keys(ring, operands).forEach(order::refresh)) && follow();
+          order(
+                  typed,
+                  (ring, order) ->
+                      keys(ring, typed.has("--all") ? living(ring) : operands)
+                          .forEach(order::refresh))
+              && follow();
       case "key reshare" -> reshare(typed);
       case "device add" -> add(typed);
       case "device remove" -> remove(typed);
@@ -98,6 +104,10 @@ final class Commands {
 
   private static List<Ring.KeySet> keys(Ring ring, List<String> names) {
     return names.stream().map(name -> ring.key(name).orElseThrow()).toList();
+  }
+
+  private static List<String> living(Ring ring) {
+    return ring.keys().stream().filter(key -> !key.deleted()).map(Ring.KeySet::name).toList();
   }
 
   private boolean reshare(Typed typed) {
@@ -242,7 +252,11 @@ final class Commands {
                       .flatMap(device -> cast.copies().unlisted(ring, device.name()).stream())
                       .toList();
               return RestoreRecord.listing(
-                  ring, tickets, RestoreRecord.refreshable(ring, tickets, up, line -> {}));
+                  ring,
+                  tickets,
+                  typed.has("--no-refresh")
+                      ? List.of()
+                      : RestoreRecord.refreshable(ring, tickets, up, line -> {}));
             })
         && follow();
   }

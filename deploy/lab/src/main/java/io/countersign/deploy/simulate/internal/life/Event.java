@@ -1,6 +1,5 @@
 package io.countersign.deploy.simulate.internal.life;
 
-
 /** The events of a {@link Life}, each with its weight in the draw. */
 enum Event {
   SIGN(2),
@@ -39,6 +38,7 @@ enum Event {
   RESUME(0),
   PROTECT(0),
   OVERSTEP(0),
+  SEVERAL_TROUBLES(0),
   // The rest need a hostile coordinator.
   COMMIT_TWICE(4),
   WITHHOLD_RECORD(2),

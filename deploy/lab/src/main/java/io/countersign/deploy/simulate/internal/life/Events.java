@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -63,9 +64,30 @@ record Events(
       case PROTECT ->
           cast.require(keeping::protect, () -> "cannot be set up: " + cast.requester().lastState());
       case OVERSTEP -> overstepping.tryAll();
+      case SEVERAL_TROUBLES -> severalTroubles();
       case COMMIT_TWICE -> commitTwice();
       case WITHHOLD_RECORD -> withholdRecord();
       case FORGET_REVOCATION -> crls.revokeAndForget();
+    }
+  }
+
+  /** Lets two or three troubles strike, with no cure in between. */
+  private void severalTroubles() {
+    keeping.repairLosses();
+    List<Runnable> troubles =
+        new ArrayList<>(
+            List.of(
+                staffing::revokePerson,
+                pausing::pause,
+                () -> keeping.refresh(Client.KEY),
+                keeping::loseOrRestore));
+    for (int count = 2 + random.nextInt(2); troubles.size() > count; ) {
+      troubles.remove(random.nextInt(troubles.size()));
+    }
+    for (Runnable trouble : troubles) {
+      if (cast.administrator().forfeited().isEmpty()) {
+        trouble.run();
+      }
     }
   }
 

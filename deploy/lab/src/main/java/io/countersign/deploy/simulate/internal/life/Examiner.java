@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 
 /** Assesses the ring of a {@link Life} as {@code status} does, and holds that to the truth. */
@@ -25,6 +26,8 @@ final class Examiner {
 
   /** Reports may lag until a fault has ended, or the coordinator has noticed it. */
   private static final int LOOKS = 25;
+
+  private static final String RENEWAL = "renewing backups";
 
   private final Cast cast;
   private final World world;
@@ -118,6 +121,16 @@ final class Examiner {
     assessment.findings().stream()
         .filter(finding -> finding.state().isFault() && !isFounded(finding, truth))
         .forEach(finding -> errors.add(finding.cause() + " is not true of " + finding.subject()));
+    assessment.findings().stream()
+        .filter(finding -> finding.subject().equals(RENEWAL) && !finding.state().isFault())
+        .flatMap(finding -> devicesIn(finding, truth))
+        .filter(truth::hasEarlierLock)
+        .forEach(
+            device ->
+                errors.add(
+                    "the renewal of "
+                        + device
+                        + " is said to need only time, and waits for an unlock"));
     if (assessment.findings().isEmpty()) {
       truth.renewing().stream()
           .filter(device -> truth.withoutBackup().contains(device))
@@ -127,6 +140,10 @@ final class Examiner {
                       "the renewed file of " + device + " does not restore, and nothing says so"));
     }
     return errors;
+  }
+
+  private static Stream<String> devicesIn(Finding finding, Truth truth) {
+    return Stream.of(finding.text().split("[ ,:;]+")).filter(truth.devices()::contains);
   }
 
   static Optional<Integer> margin(Assessment assessment, String key) {
@@ -168,7 +185,11 @@ final class Examiner {
       case RECORD_UNFINISHED -> !cast.checker().promised(ring.sequence() + 1).isEmpty();
       case LOCK_BEHIND -> truth.ofAnyShare(truth::hasLockOfTooFewPeople);
       case EXPIRY -> truth.hasExpiredCard();
-      case BACKUP_DUE -> !truth.withoutBackup().isEmpty() || truth.hasLateRenewal();
+      case BACKUP_DUE ->
+          finding.subject().equals(RENEWAL)
+              ? devicesIn(finding, truth).allMatch(truth::hasLateRenewal)
+              : devicesIn(finding, truth)
+                  .anyMatch(device -> !truth.hasBackup(device) || truth.hasLateRenewal(device));
       case BACKUP_UNCONFIRMED -> !truth.withoutBackup().isEmpty();
       default -> false;
     };

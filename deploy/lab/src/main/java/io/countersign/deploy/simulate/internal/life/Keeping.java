@@ -301,6 +301,19 @@ final class Keeping {
     }
   }
 
+  /** Cures earlier losses, so that the next one need not. */
+  void repairLosses() {
+    hasLostDisk = hasLostDisk && !operator.cureFaults();
+  }
+
+  /** Loses a device, and perhaps restores it. It leaves all cures for later. */
+  void loseOrRestore() {
+    DeviceNode device = any(machines.alive());
+    if (lose(device) && random.nextBoolean()) {
+      copies.renewed(device.name()).ifPresent(file -> copies.restore(file, true));
+    }
+  }
+
   boolean lose(DeviceNode device) {
     if (!canSpare(device)) {
       return false;

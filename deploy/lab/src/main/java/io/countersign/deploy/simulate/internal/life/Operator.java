@@ -1,6 +1,7 @@
 package io.countersign.deploy.simulate.internal.life;
 
 import io.countersign.coordinator.internal.assessment.Assessment;
+import io.countersign.coordinator.internal.assessment.CurePlan;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
@@ -8,14 +9,15 @@ import io.countersign.deploy.simulate.internal.fault.Nemesis;
 import io.countersign.deploy.simulate.internal.site.Node;
 import io.countersign.protocol.evidence.RingRecord;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
-/** Heals the ring of a {@link Life}. It knows nothing but the findings, and follows their cures. */
+/** Heals the ring of a {@link Life}. It knows nothing but the findings, and follows their plan. */
 final class Operator {
-  private static final int MOST_CURES = 12;
+  private static final int MOST_PLANS = 8;
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final Duration STARTING = Nemesis.RESTORING.multipliedBy(2);
 
@@ -52,8 +54,8 @@ final class Operator {
   }
 
   private boolean heal(boolean advice) {
-    Set<Finding> tried = new HashSet<>();
-    while (tried.size() < MOST_CURES) {
+    Set<List<Finding>> tried = new HashSet<>();
+    while (true) {
       Assessment assessment = examiner.examine();
       left =
           assessment.findings().stream()
@@ -63,43 +65,55 @@ final class Operator {
       if (left.isEmpty() || Examiner.isCalledLost(assessment, RingRecord.SWA)) {
         return true;
       }
-      Optional<Finding> next = left.stream().filter(one -> !tried.contains(one)).findFirst();
-      if (next.isEmpty()) {
-        break;
+      if (tried.size() == MOST_PLANS || !tried.add(left)) {
+        return false;
       }
-      tried.add(next.get());
-      if (cure(next.get())) {
-        cast.calls().runFor(Commands.REPORTED);
+      followPlan();
+      if (left.stream().anyMatch(one -> one.has(UNDER_WAY))) {
+        cast.calls().await(commands::isQuiet, TIMEOUT);
       }
+      cast.calls().runFor(Commands.REPORTED);
     }
-    return false;
   }
 
-  /** Takes the steps in order, and stops at one that fails. */
-  private boolean cure(Finding finding) {
-    if (finding.has(UNDER_WAY)) {
-      return cast.calls().await(commands::isQuiet, TIMEOUT);
-    }
-    for (Step step : finding.cure()) {
-      if (holds(step.condition(), Examiner.named(finding))) {
-        cast.site().world.trace().say("operator", "cures " + finding.cause() + ": " + step.line());
-        if (!(step.command().isEmpty() ? byHand(step) : commands.run(step))) {
-          cast.site().world.trace().say("operator", "fails: " + step.line());
-          return false;
-        }
+  /**
+   * Takes the plan's steps in order. Faults can make one fail, which ends the cures that have it.
+   */
+  private void followPlan() {
+    List<String> dead = cast.machines().dead();
+    List<Finding> open = new ArrayList<>(left);
+    for (Step step : CurePlan.of(left)) {
+      List<Finding> cured = open.stream().filter(one -> needs(one, step, dead)).toList();
+      cured.forEach(one -> say("cures " + one.cause() + ": " + step.line()));
+      if (!cured.isEmpty() && !(step.command().isEmpty() ? byHand(step) : commands.run(step))) {
+        say("fails: " + step.line());
+        open.removeAll(cured);
       }
     }
-    return true;
   }
 
-  private boolean holds(String condition, String subject) {
+  private void say(String text) {
+    cast.site().world.trace().say("operator", text);
+  }
+
+  /** Returns true if a finding's cure has a step of the plan, under conditions that hold. */
+  private boolean needs(Finding finding, Step planned, List<String> dead) {
+    return finding.cure().stream()
+        .filter(step -> step.line().equals(planned.line()) && step.node().equals(planned.node()))
+        .anyMatch(
+            step ->
+                Stream.of(step.condition().split(", and "))
+                    .allMatch(one -> holds(one, Examiner.named(finding), dead)));
+  }
+
+  private boolean holds(String condition, String subject, List<String> dead) {
     return switch (condition) {
-      case "" -> true;
+      case "", "its store works", "its host renews no backups yet" -> true;
       // The simulated machines accept a rollback as they start.
       case "it does not stay up" -> false;
-      case "its directory is lost, and a copy of it exists" -> false;
-      case "its directory is lost", "its directory is lost, and no copy of it exists" ->
-          cast.machines().dead().contains(subject);
+      case "its directory is lost" -> dead.contains(subject);
+      case "a copy of it exists" -> new Truth(cast).hasBackup(subject);
+      case "no copy of it exists" -> !new Truth(cast).hasBackup(subject);
       // What stops an order for good has a finding of its own, so every other must complete.
       case "it cannot go on" -> false;
       // Every sealed backup has its receipt.
@@ -122,8 +136,8 @@ final class Operator {
     }
     if (step.action().contains("systemctl stop")) {
       cast.machines().device(step.node()).kill(false);
-      return true;
     }
-    return false;
+    return true; // The others need nothing of a simulated machine, and the next findings judge
+                 // that.
   }
 }

@@ -101,6 +101,9 @@ record Plan(Threshold shape, int version, boolean hostile, boolean faulty, List<
     all.add(pause, Event.PAUSE);
     all.add(pause + 2 + random.nextInt(all.size() - pause - 1), Event.RESUME);
     all.add(0, Event.PROTECT);
+    if (random.nextBoolean()) {
+      all.add(Event.SEVERAL_TROUBLES);
+    }
     return new Plan(shape, Versions.RECORDS, hostile, faulty, all);
   }
 

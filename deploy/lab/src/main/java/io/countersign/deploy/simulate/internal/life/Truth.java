@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
+import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.unlock.Keepers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -182,6 +183,22 @@ final class Truth {
     return disk(device).flatMap(shares -> shares.lock(key)).isPresent();
   }
 
+  /** Returns true if a device's lock is for other cards than those in force. */
+  boolean hasEarlierLock(String device) {
+    return ring.keysOf(device).stream()
+        .anyMatch(
+            key ->
+                disk(device)
+                    .flatMap(shares -> shares.lock(key))
+                    .filter(
+                        lock ->
+                            !CopyEntries.lock(key.name(), lock)
+                                .equals(
+                                    CopyEntries.lock(
+                                        key.name(), Keepers.of(ring, key.name(), device))))
+                    .isPresent());
+  }
+
   boolean hasLostLock(Ring.KeySet key, String device) {
     return disk(device).flatMap(shares -> shares.lock(key)).filter(this::isLost).isPresent();
   }
@@ -215,8 +232,12 @@ final class Truth {
                 !ring.policy().custody().copiesOf(device).isEmpty()
                     || (!ring.policy().custody().copies().isEmpty()
                         && !copies.isOfFirstRecord(device)))
-        .filter(device -> copies.backupsOf(device).stream().noneMatch(this::isRestorable))
+        .filter(device -> !hasBackup(device))
         .toList();
+  }
+
+  boolean hasBackup(String device) {
+    return copies.backupsOf(device).stream().anyMatch(this::isRestorable);
   }
 
   /** Returns the devices that have a share and a renewing backup. */
@@ -228,19 +249,20 @@ final class Truth {
         .toList();
   }
 
-  /** Returns true if a renewing backup has no file of the newest record and the last two days. */
-  boolean hasLateRenewal() {
+  /**
+   * Returns true if a device renews its backup, and has no file of the newest record and the last
+   * two days.
+   */
+  boolean hasLateRenewal(String device) {
     long due = now - Duration.ofDays(2).toSeconds();
-    return renewing().stream()
-        .anyMatch(
-            device ->
-                copies
-                    .renewed(device)
-                    .filter(
-                        file ->
-                            file.ring().sequence() == ring.sequence()
-                                && file.sealed().getEpochSecond() > due)
-                    .isEmpty());
+    return RenewingBackups.of(ring, device).isPresent()
+        && copies
+            .renewed(device)
+            .filter(
+                file ->
+                    file.ring().sequence() == ring.sequence()
+                        && file.sealed().getEpochSecond() > due)
+            .isEmpty();
   }
 
   /** Returns the running devices that have a locked key's share on disk outside its lock. */
