@@ -70,7 +70,7 @@ final class BackupFindings {
           .filter(
               one ->
                   one.has(FindingCause.BACKUP_DUE)
-                      || RenewalFindings.isOfStore(one)
+                      || one.has(FindingCause.BACKUP_STORE_FAILING)
                       || (single
                           && (one.has(FindingCause.BACKUP_UNCONFIRMED)
                               || one.has(FindingCause.STANDBY_STALE))))

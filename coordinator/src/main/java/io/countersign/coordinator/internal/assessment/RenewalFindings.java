@@ -8,6 +8,7 @@ import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
 import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.internal.backup.RenewalReport.Condition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ final class RenewalFindings {
           .filter(copy -> CopyState.of(ring, copy).restorable())
           .filter(copy -> !ring.policy().custody().leaving().contains(copy.party()))
           // A host that reports the cause has a finding of its own.
-          .filter(copy -> !receipts.report(ring, node.name()).storeFails())
+          .filter(copy -> !receipts.report(ring, node.name()).storeFails()).filter(copy -> !receipts.report(ring, node.name()).has(Condition.DAMAGED))
           .flatMap(copy -> lag(ring, copy, receipts, now))
           .map(lag -> shares.flatMap(known -> obstacle(known, node.name())).orElse(lag))
           .ifPresent(lag -> lagging.computeIfAbsent(lag, same -> new ArrayList<>()).add(node));
@@ -66,9 +67,7 @@ final class RenewalFindings {
         .toList();
   }
 
-  static boolean isOfStore(Finding finding) {
-    return false;
-  }
+  
 
   /** Returns the reason why a node's host could not renew its backup, whatever its store does. */
   private static Optional<Lag> obstacle(Shares shares, String node) {

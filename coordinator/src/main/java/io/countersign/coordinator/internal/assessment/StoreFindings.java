@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.assessment;
 
+import java.util.Optional;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyReceipts;
@@ -11,7 +12,7 @@ import java.util.List;
 public final class StoreFindings {
   private static final Step PRUNE =
       Step.byHand(
-          "prove each node's newest file in the store with 'countersign backup verify FILE --ask --card CARD', and have the store's owner run the 'countersign-store prune' that it prints, which cannot be undone");
+          "prove each node's newest file in the store with 'countersign backup verify FILE --ask --card CARD', and have the store's owner run the 'countersign-store prune' that it prints").forGood("the earlier files are deleted").in(Stage.LAST);
 
   private final Ring ring;
   private final CopyReceipts receipts;
@@ -21,9 +22,22 @@ public final class StoreFindings {
     this.receipts = receipts;
   }
 
-  List<Finding> all() {
-    return of(ring.parties().stream().map(Ring.Party::name).toList());
-  }
+  /** Returns the findings of all nodes. Only the ring knows enough to advise a restore. */
+List<Finding> all(Optional<Shares> shares) {
+ return of(ring.parties().stream().map(Ring.Party::name).toList()).stream()
+  .map(one -> one.has(FindingCause.BACKUP_SOURCE_DAMAGED) && shares.isPresent() ? withRestores(one, shares.get()) : one).toList();
+}
+
+/** Adds the restores of the damaged nodes that have a good backup, and no cure in another finding. */
+private Finding withRestores(Finding damage, Shares shares) {
+ List<String> broken = DeviceFindings.broken(shares);
+ List<Finding> cures = new ArrayList<>(List.of(damage));
+ ring.parties().stream().map(Ring.Party::name)
+   .filter(node -> receipts.report(ring, node).has(Condition.DAMAGED) && receipts.isOnHost(ring, node))
+   .filter(node -> !shares.isFragile(node) && !broken.contains(node))
+   .forEach(node -> cures.add(damage.withCure(new Restoring(shares.safeguards()).inPlace(node, other -> false))));
+ return damage.withCure(CurePlan.of(cures));
+}
 
   public List<Finding> of(List<String> nodes) {
     List<Finding> found = new ArrayList<>();
@@ -61,8 +75,7 @@ public final class StoreFindings {
               "a share, lock or log of %s is damaged or missing on disk, so no new backup is written, and the earlier ones stay%s"
                   .formatted(names, onHost(nodes)),
               Step.byHand(
-                  "keep %s running; 'countersign doctor' on its host names the damage and the cure"
-                      .formatted(names)));
+                  "keep %s running; 'countersign doctor' on its host names the damage, and 'countersign status' any restore".formatted(names)).in(Stage.REPAIR));
       case PLAIN_STORE ->
           advice(
               FindingCause.BACKUP_STORE_PLAIN,
@@ -90,7 +103,7 @@ public final class StoreFindings {
         "backup store",
         State.NEEDS_STEP,
         "the store of %s %s%s".formatted(Wording.list(nodes), state, onHost(nodes)),
-        Step.byHand(cure + "; renewal then resumes within a minute"));
+        Step.byHand(cure + "; renewal then resumes within a minute").in(Stage.RENEWAL));
   }
 
   private static Finding advice(FindingCause cause, String text, Step step) {

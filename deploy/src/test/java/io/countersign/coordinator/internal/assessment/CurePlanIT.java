@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.assessment;
 
+import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -25,7 +26,7 @@ import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.LockState;
-import java.time.Duration;
+import java.time.Duration;import io.countersign.protocol.internal.backup.RenewalReport;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -210,6 +211,13 @@ void aDeviceThatRestartedWithoutItsTokenIsRestoredInPlace() {
 }
 
 @Test
+void damagedFilesAreRestoredUnderTheirToken() {
+ approveBackups("bo", "cy", "dee"); renew(); nodes.retainAll(List.of("ams"));
+ report(tag -> new RenewalReport(tag, Set.of(RenewalReport.Condition.DAMAGED), "file" + tag).text());
+ assertThat(commands(assess())).contains("backup restore ams --replace --token");
+}
+
+@Test
   void withoutBackupsNeitherDeviceIsStopped() {
     assertThat(commands(assess("fra", "ams")))
         .containsOnlyOnce("device remove ams fra --revoke-now")
@@ -255,6 +263,9 @@ void aDeviceThatRestartedWithoutItsTokenIsRestoredInPlace() {
                     "fra",
                     RenewingBackups.of(ring, "fra").orElseThrow().id())));
     assertThat(commands(assess())).containsExactly("backup seal --follow");
+report(tag -> new RenewalReport(tag, Set.of(RenewalReport.Condition.STORE_FULL), "file" + tag).text());
+assertThat(commands(assess())).isEmpty();
+assertThat(assess().plan().get(0).stage()).isEqualTo(Stage.RENEWAL);
     renew();
     assertThat(commands(assess())).singleElement().asString().startsWith("key refresh");
   }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.doctor.internal;
 
+import io.countersign.admin.internal.session.AccessRepair;
 import io.countersign.admin.internal.host.SiteApprovers;
 import io.countersign.admin.internal.ring.RolledBackNodes;
 import io.countersign.admin.internal.service.PublicHealth;
@@ -77,7 +78,9 @@ final class HostedNode {
               List.of(Step.system("systemctl", "disable", "--now", unit.name())))
           : Optional.empty();
     }
-    if (RingSites.isUnused(ring, party.name())
+    if (!Files.exists(files.config()) && !Files.notExists(files.config())) {
+return fault(FindingCause.UNIT_FAILING, "its directory cannot be entered", AccessRepair.of(files.path())); }
+if (RingSites.isUnused(ring, party.name())
         && !unit.isWanted()
         && (!Files.exists(files.config()) || SiteApprovers.in(folder).isDormant(party.name()))) {
       return Files.exists(files.config())
