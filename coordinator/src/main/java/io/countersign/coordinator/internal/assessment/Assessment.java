@@ -70,7 +70,10 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
         .map(one -> RebuildFindings.of(one.oversight().differences(), facts.now()))
         .ifPresent(findings::addAll);
     findings.addAll(BackupFindings.of(ring, shares));
-    facts.receipts().map(known -> new StoreFindings(ring, known).all(shares)).ifPresent(findings::addAll);
+    facts
+        .receipts()
+        .map(known -> new StoreFindings(ring, known).all(shares))
+        .ifPresent(findings::addAll);
     facts
         .receipts()
         .flatMap(known -> BackupFindings.unconfirmed(ring, shares, known))

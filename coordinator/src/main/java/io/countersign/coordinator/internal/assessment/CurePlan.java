@@ -12,7 +12,10 @@ import java.util.stream.Stream;
 public final class CurePlan {
   private static final Set<FindingCause> AWAITING_RESTORE =
       Set.of(
-          FindingCause.DEVICE_DOWN, FindingCause.SHARE_MISSING, FindingCause.BACKUP_SOURCE_DAMAGED, FindingCause.RESTORE_UNCONFIRMED);
+          FindingCause.DEVICE_DOWN,
+          FindingCause.SHARE_MISSING,
+          FindingCause.BACKUP_SOURCE_DAMAGED,
+          FindingCause.RESTORE_UNCONFIRMED);
   private static final Set<FindingCause> SILENCES =
       Set.of(
           FindingCause.DEVICE_DOWN,
@@ -112,8 +115,8 @@ public final class CurePlan {
   }
 
   /**
-   * Takes refreshes, pruning and needless restarts out of the cures while backups cannot follow them. A
-   * refresh that is mere advice also waits for the devices that may need their backups.
+   * Takes refreshes, pruning and needless restarts out of the cures while backups cannot follow
+   * them. A refresh that is mere advice also waits for the devices that may need their backups.
    */
   public static List<Finding> reconciled(List<Finding> findings) {
     boolean unsafe =
@@ -129,7 +132,8 @@ public final class CurePlan {
         .map(
             one ->
                 (unsafe || (incomplete && !one.state().isFault()))
-                        && (one.has(FindingCause.NO_TOKEN) || one.has(FindingCause.BACKUP_STORE_UNPRUNED)
+                        && (one.has(FindingCause.NO_TOKEN)
+                            || one.has(FindingCause.BACKUP_STORE_UNPRUNED)
                             || one.cure().stream().anyMatch(step -> step.stage() == Stage.REFRESH))
                     ? one.withCure(List.of(POSTPONED))
                     : one)

@@ -98,11 +98,25 @@ public final class Cures {
     Ring ring = kept.ring();
     List<Step> steps = new ArrayList<>(List.of(start(ring, node), examine(ring, node)));
     steps.addAll(
-        ifLost(IF_LOST, kept.backup(node).isPresent()
-                ? new Restoring(kept).afterLoss(node, mayBeLost(kept, parties))
+        ifLost(
+            IF_LOST,
+            kept.backup(node).isPresent()
+                ? new Restoring(kept)
+                    .afterLoss(
+                        node, mayBeLost(kept, parties).and(one -> !hasOwnCure(kept, one, parties)))
                 : List.of(),
             renew(kept, node)));
     return steps;
+  }
+
+  /**
+   * Returns true for a silent device whose own finding may prefer a replacement to a doubtful
+   * backup.
+   */
+  private static boolean hasOwnCure(Safeguards kept, String node, List<PartyState> parties) {
+    return !kept.ring().keysOf(node).isEmpty()
+        && !kept.isConfirmed(node)
+        && parties.stream().anyMatch(one -> one.name().equals(node) && one.is(Sign.DOWN));
   }
 
   /** Returns the test for the nodes that are not known to run. */
@@ -121,7 +135,8 @@ public final class Cures {
   /** Returns the steps for a lost directory: a restore if there is one, and the second choice. */
   static List<Step> ifLost(String loss, List<Step> restore, List<Step> otherwise) {
     return Stream.concat(
-            restore.stream().map(step -> step.given("a copy of it exists")),
+            restore.stream()
+                .map(step -> otherwise.isEmpty() ? step : step.given("a copy of it exists")),
             otherwise.stream()
                 .map(
                     step ->

@@ -1,6 +1,5 @@
 package io.countersign.coordinator.internal.assessment;
 
-import io.countersign.protocol.internal.record.RingSites;
 import io.countersign.coordinator.CustodyView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Finding.State;
@@ -9,6 +8,7 @@ import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.KeyEpochs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.DeviceCondition;
+import io.countersign.protocol.internal.record.RingSites;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -153,18 +153,20 @@ final class DeviceFindings {
         new Replacement(shares, Stream.concat(Stream.of(device), broken.stream()).toList());
     List<Ring.KeySet> doomed = dependingOn(device);
     boolean waits = mayWaitForToken(device);
-String loss = waits ? "its directory or its token's key is lost" : IF_LOST;
-List<Step> anew = List.of();
-if (isReplaceable()) { anew = waits ? replacement.whileRunning() : replacement.afterLoss(); }
-if (prefersRestore(device)) {
- cure.addAll(Cures.ifLost(loss, restore(device), anew));
-} else if (awaitsOtherRestore()) {
- cure.add(Cures.REVIEW.onlyIf(loss));
-} else if (!anew.isEmpty()) {
- anew.forEach(step -> cure.add(step.given(loss)));
-} else if (doomed.isEmpty() || doomed.stream().anyMatch(Shares::isAdmin)) {
- restore(device).forEach(step -> cure.add(step.given(loss)));
-} else {
+    String loss = waits ? "its directory or its token's key is lost" : IF_LOST;
+    List<Step> anew = List.of();
+    if (isReplaceable()) {
+      anew = waits ? replacement.whileRunning() : replacement.afterLoss();
+    }
+    if (prefersRestore(device)) {
+      cure.addAll(Cures.ifLost(loss, restore(device), anew));
+    } else if (awaitsOtherRestore()) {
+      cure.add(Cures.REVIEW.onlyIf(loss));
+    } else if (!anew.isEmpty()) {
+      anew.forEach(step -> cure.add(step.given(loss)));
+    } else if (doomed.isEmpty() || doomed.stream().anyMatch(Shares::isAdmin)) {
+      restore(device).forEach(step -> cure.add(step.given(loss)));
+    } else {
       String keys = String.join(",", doomed.stream().map(Ring.KeySet::name).toList());
       cure.add(putBack(device).onlyIf(IF_LOST + ", and a copy of it exists"));
       cure.add(
@@ -186,14 +188,17 @@ if (prefersRestore(device)) {
   }
 
   /** Returns true for a silent device with a token, unless its whole site is silent. */
-private boolean mayWaitForToken(String device) {
- return kept.hasToken(device) && RingSites.source(ring, device).filter(Cures.mayBeLost(kept, parties)).isEmpty();
-}
+  private boolean mayWaitForToken(String device) {
+    return kept.hasToken(device)
+        && RingSites.source(ring, device).filter(Cures.mayBeLost(kept, parties)).isEmpty();
+  }
 
-/** A restore keeps the other devices' backups valid, and brings back a site's other nodes too. */
+  /** A restore keeps the other devices' backups valid, and brings back a site's other nodes too. */
   private boolean prefersRestore(String device) {
     return kept.backup(device).isPresent()
-        && (kept.renews(device) || Cures.isInstalled(ring, device) || !kept.failing().isEmpty());
+        && (!kept.failing().isEmpty()
+            || ((kept.renews(device) || Cures.isInstalled(ring, device))
+                && (kept.isConfirmed(device) || !isReplaceable())));
   }
 
   /** A replacement would outdate the backup of a device whose token fails. */
@@ -245,7 +250,10 @@ private boolean mayWaitForToken(String device) {
       return List.of(putBack(device));
     }
     String[] options = copied < keys.size() ? new String[] {"--partial"} : new String[0];
-    boolean waits = !broken.contains(device) && mayWaitForToken(device); return broken.contains(device) || waits ? new Restoring(kept).inPlace(device, other -> waits && RingSites.isUnused(ring, other), options)
+    boolean waits = !broken.contains(device) && mayWaitForToken(device);
+    return broken.contains(device) || waits
+        ? new Restoring(kept)
+            .inPlace(device, other -> waits && RingSites.isUnused(ring, other), options)
         : new Restoring(kept).afterLoss(device, Cures.mayBeLost(kept, parties), options);
   }
 

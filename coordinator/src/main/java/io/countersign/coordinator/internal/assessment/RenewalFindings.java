@@ -7,8 +7,8 @@ import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.CopyState;
-import io.countersign.protocol.internal.node.DeviceCondition;
 import io.countersign.protocol.internal.backup.RenewalReport.Condition;
+import io.countersign.protocol.internal.node.DeviceCondition;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,7 +57,8 @@ final class RenewalFindings {
           .filter(copy -> CopyState.of(ring, copy).restorable())
           .filter(copy -> !ring.policy().custody().leaving().contains(copy.party()))
           // A host that reports the cause has a finding of its own.
-          .filter(copy -> !receipts.report(ring, node.name()).storeFails()).filter(copy -> !receipts.report(ring, node.name()).has(Condition.DAMAGED))
+          .filter(copy -> !receipts.report(ring, node.name()).storeFails())
+          .filter(copy -> !receipts.report(ring, node.name()).has(Condition.DAMAGED))
           .flatMap(copy -> lag(ring, copy, receipts, now))
           .map(lag -> shares.flatMap(known -> obstacle(known, node.name())).orElse(lag))
           .ifPresent(lag -> lagging.computeIfAbsent(lag, same -> new ArrayList<>()).add(node));
@@ -66,8 +67,6 @@ final class RenewalFindings {
         .map(one -> finding(ring, shares, one.getKey(), one.getValue()))
         .toList();
   }
-
-  
 
   /** Returns the reason why a node's host could not renew its backup, whatever its store does. */
   private static Optional<Lag> obstacle(Shares shares, String node) {
@@ -113,7 +112,7 @@ final class RenewalFindings {
     List<Step> cure =
         switch (lag) {
           case LOCKED -> UnlockCure.ofEarlierCards(shares.orElseThrow(), names);
-          case BLOCKED -> List.of(Cures.REVIEW);
+          case BLOCKED -> List.of();
           case UNDER_WAY -> List.of(WAIT);
           case NEVER -> atEachHost(ring, nodes, SET_UP.in(Stage.RENEWAL));
           case BEHIND, SILENT -> atEachHost(ring, nodes, RESUME.in(Stage.RENEWAL));

@@ -229,6 +229,12 @@ final class Replacement {
     successors.forEach((old, next) -> steps.addAll(prepare(shares.safeguards(), old, next)));
     List<String> joining = successors.values().stream().map(one -> operand(ring, one)).toList();
     steps.add(Cures.run("device add", joining, "--no-key").administered());
+    successors.forEach(
+        (old, next) -> {
+          if (RingSites.isSite(ring, old)) {
+            steps.addAll(SiteFindings.installing(ring, next));
+          }
+        });
     Map<List<String>, List<String>> keysByOptions = new LinkedHashMap<>();
     for (Ring.KeySet key : keys) {
       String devices =

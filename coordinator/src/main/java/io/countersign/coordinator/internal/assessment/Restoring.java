@@ -24,11 +24,14 @@ public final class Restoring {
    * Returns the steps for a node whose files are lost, and for its neighbours that are gone too.
    */
   public List<Step> afterLoss(String node, Predicate<String> gone, String... options) {
-    List<String> nodes = withNeighbours(node, gone);
+    List<String> nodes =
+        withNeighbours(node, gone.and(one -> kept.isConfirmed(one) || !kept.storeFails(one)));
     List<String> words = new ArrayList<>(List.of(options));
     List<Step> steps = new ArrayList<>();
-    if (nodes.stream().allMatch(kept::renews)) {
+    if (kept.renews(node)) {
       words.addAll(List.of("--via", "COMMAND"));
+    }
+    if (kept.renews(node) && isAtSite(node)) {
       steps.add(
           byHand(
               nodes,
@@ -42,7 +45,7 @@ public final class Restoring {
         steps.add(
             byHand(
                 nodes,
-                "if the store fails or has no current file, leave out --via COMMAND to take the host's own"));
+                "if the store fails or has no current file, leave out --via COMMAND to take the host's own, or leave out that node"));
       }
     }
     steps.addAll(restore(nodes, words, /* replaces= */ false));

@@ -93,29 +93,33 @@ record SiteFindings(Ring ring, List<CustodyView.Order> orders) {
             List.of(Cures.start(ring, site).onlyIf("this lasts")));
   }
 
-  private Finding joining(Finding finding, String site) {
-    String absent = "it is not installed yet";
+  /** Returns the steps that install a site which the record lists. */
+  static List<Step> installing(Ring ring, String site) {
     String welcome = site + ".welcome";
     List<String> words = new ArrayList<>(List.of(welcome, "--fingerprint", ring.genesis().hex()));
     if (RingSites.coordinator(ring, site).isPresent()) {
       words.addAll(List.of("--database-url", "URL", "--database-password-file", "FILE"));
     }
-    return with(
-        finding,
-        "is joining the ring, and " + finding.text(),
-        List.of(
-            Step.run("node", "welcome", "--output", welcome).at("administrator").onlyIf(absent),
-            Cures.at(ring, site, Cures.run("ring join", words)).onlyIf(absent),
-            Cures.at(ring, site, Step.run("doctor")).onlyIf("it is installed"),
-            Cures.run(
-                    "key reshare",
-                    ring.policy().custody().reshares().stream()
-                        .filter(order -> order.holder(site).isPresent())
-                        .map(Custody.Reshare::key)
-                        .toList(),
-                    "--cancel")
-                .administered()
-                .onlyIf(Cures.IF_LOST)));
+    return List.of(
+        Step.run("node", "welcome", "--output", welcome).at("administrator"),
+        Cures.run("ring join", words).asRoot().at(site));
+  }
+
+  private Finding joining(Finding finding, String site) {
+    List<Step> cure = new ArrayList<>();
+    installing(ring, site).forEach(step -> cure.add(step.onlyIf("it is not installed yet")));
+    cure.add(Cures.at(ring, site, Step.run("doctor")).onlyIf("it is installed"));
+    List<String> keys =
+        ring.policy().custody().reshares().stream()
+            .filter(order -> order.holder(site).isPresent())
+            .map(Custody.Reshare::key)
+            .toList();
+    cure.add(
+        Cures.run("key reshare", keys, "--cancel")
+            .administered()
+            .onlyIf(Cures.IF_LOST)
+            .in(Stage.CANCEL));
+    return with(finding, "is joining the ring, and " + finding.text(), cure);
   }
 
   private static Finding with(Finding finding, String text, List<Step> cure) {

@@ -1,18 +1,20 @@
 package io.countersign.coordinator.internal.assessment;
 
-import java.util.Optional;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyReceipts;
 import io.countersign.protocol.internal.backup.RenewalReport.Condition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Turns the hosts' reports on their renewing backups and stores into findings, faults first. */
 public final class StoreFindings {
   private static final Step PRUNE =
       Step.byHand(
-          "prove each node's newest file in the store with 'countersign backup verify FILE --ask --card CARD', and have the store's owner run the 'countersign-store prune' that it prints").forGood("the earlier files are deleted").in(Stage.LAST);
+              "prove each node's newest file in the store with 'countersign backup verify FILE --ask --card CARD', and have the store's owner run the 'countersign-store prune' that it prints")
+          .forGood("the earlier files are deleted")
+          .in(Stage.LAST);
 
   private final Ring ring;
   private final CopyReceipts receipts;
@@ -23,21 +25,35 @@ public final class StoreFindings {
   }
 
   /** Returns the findings of all nodes. Only the ring knows enough to advise a restore. */
-List<Finding> all(Optional<Shares> shares) {
- return of(ring.parties().stream().map(Ring.Party::name).toList()).stream()
-  .map(one -> one.has(FindingCause.BACKUP_SOURCE_DAMAGED) && shares.isPresent() ? withRestores(one, shares.get()) : one).toList();
-}
+  List<Finding> all(Optional<Shares> shares) {
+    return of(ring.parties().stream().map(Ring.Party::name).toList()).stream()
+        .map(
+            one ->
+                one.has(FindingCause.BACKUP_SOURCE_DAMAGED) && shares.isPresent()
+                    ? withRestores(one, shares.get())
+                    : one)
+        .toList();
+  }
 
-/** Adds the restores of the damaged nodes that have a good backup, and no cure in another finding. */
-private Finding withRestores(Finding damage, Shares shares) {
- List<String> broken = DeviceFindings.broken(shares);
- List<Finding> cures = new ArrayList<>(List.of(damage));
- ring.parties().stream().map(Ring.Party::name)
-   .filter(node -> receipts.report(ring, node).has(Condition.DAMAGED) && receipts.isOnHost(ring, node))
-   .filter(node -> !shares.isFragile(node) && !broken.contains(node))
-   .forEach(node -> cures.add(damage.withCure(new Restoring(shares.safeguards()).inPlace(node, other -> false))));
- return damage.withCure(CurePlan.of(cures));
-}
+  /**
+   * Adds the restores of the damaged nodes that have a good backup, and no cure in another finding.
+   */
+  private Finding withRestores(Finding damage, Shares shares) {
+    List<String> broken = DeviceFindings.broken(shares);
+    List<Finding> cures = new ArrayList<>(List.of(damage));
+    ring.parties().stream()
+        .map(Ring.Party::name)
+        .filter(
+            node ->
+                receipts.report(ring, node).has(Condition.DAMAGED) && receipts.isOnHost(ring, node))
+        .filter(node -> !shares.isFragile(node) && !broken.contains(node))
+        .forEach(
+            node ->
+                cures.add(
+                    damage.withCure(
+                        new Restoring(shares.safeguards()).inPlace(node, other -> false))));
+    return damage.withCure(CurePlan.of(cures));
+  }
 
   public List<Finding> of(List<String> nodes) {
     List<Finding> found = new ArrayList<>();
@@ -75,7 +91,9 @@ private Finding withRestores(Finding damage, Shares shares) {
               "a share, lock or log of %s is damaged or missing on disk, so no new backup is written, and the earlier ones stay%s"
                   .formatted(names, onHost(nodes)),
               Step.byHand(
-                  "keep %s running; 'countersign doctor' on its host names the damage, and 'countersign status' any restore".formatted(names)).in(Stage.REPAIR));
+                      "keep %s running; 'countersign doctor' on its host names the damage, and 'countersign status' any restore"
+                          .formatted(names))
+                  .in(Stage.REPAIR));
       case PLAIN_STORE ->
           advice(
               FindingCause.BACKUP_STORE_PLAIN,

@@ -193,11 +193,17 @@ final class TokenFindings {
                     keys.stream()
                         .anyMatch(key -> key.indexOf(device).isPresent() && !isSaved(key, device)))
             .toList();
-    // The cure of a failed token comes first, and may replace these devices.
-    List<Step> cure =
+    // The cure of a failed device comes first, and may replace it.
+    boolean sound =
         kept.failing().isEmpty()
-            ? BackupFindings.saving(shares, devices, others)
-            : List.of(Cures.REVIEW);
+            && keys.stream()
+                .allMatch(
+                    key ->
+                        shares
+                            .holders(key, share -> share == Share.AWAY || share.isBroken())
+                            .isEmpty());
+    List<Step> cure =
+        sound ? BackupFindings.saving(shares, devices, others) : List.of(Cures.REVIEW);
     boolean waits = cure.equals(List.of(RenewalFindings.WAIT));
     return Optional.of(
         new Finding(

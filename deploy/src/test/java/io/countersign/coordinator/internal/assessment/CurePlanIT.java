@@ -1,6 +1,5 @@
 package io.countersign.coordinator.internal.assessment;
 
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -19,6 +18,7 @@ import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyReceipt;
 import io.countersign.protocol.internal.backup.CopyReceipts;
+import io.countersign.protocol.internal.backup.RenewalReport;
 import io.countersign.protocol.internal.node.DeviceCondition;
 import io.countersign.protocol.internal.node.DeviceToken;
 import io.countersign.protocol.testing.TestPeople;
@@ -26,11 +26,12 @@ import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.LockState;
-import java.time.Duration;import io.countersign.protocol.internal.backup.RenewalReport;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -205,24 +206,41 @@ class CurePlanIT {
   }
 
   @Test
-void aDeviceThatRestartedWithoutItsTokenIsRestoredInPlace() {
- approveBackups("bo", "cy", "dee"); renew(); silence("ams");
- assertThat(commands(assess())).contains("backup restore ams --replace --token");
-}
+  void aDeviceThatRestartedWithoutItsTokenIsRestoredInPlace() {
+    approveBackups("bo", "cy", "dee");
+    renew();
+    silence("ams");
+    assertThat(commands(assess())).contains("backup restore ams --replace --token");
+  }
 
-@Test
-void damagedFilesAreRestoredUnderTheirToken() {
- approveBackups("bo", "cy", "dee"); renew(); nodes.retainAll(List.of("ams"));
- report(tag -> new RenewalReport(tag, Set.of(RenewalReport.Condition.DAMAGED), "file" + tag).text());
- assertThat(commands(assess())).contains("backup restore ams --replace --token");
-}
+  @Test
+  void damagedFilesAreRestoredUnderTheirToken() {
+    approveBackups("bo", "cy", "dee");
+    renew();
+    nodes.retainAll(List.of("ams"));
+    report(
+        tag ->
+            new RenewalReport(tag, Set.of(RenewalReport.Condition.DAMAGED), "file" + tag).text());
+    assertThat(commands(assess())).contains("backup restore ams --replace --token");
+  }
 
-@Test
+  @Test
+  void aLostHostWithoutAStoredBackupIsRebuiltWithItsProtections() {
+    approveBackups("bo", "cy", "dee");
+    silence("ams", "ams-pulse");
+    assertThat(commands(assess()))
+        .anyMatch(line -> line.startsWith("ring rebuild") && line.endsWith("--token"))
+        .contains("backup ams2 ams2-pulse --custodians bo,cy,dee --need 2 --renew")
+        .noneMatch(line -> line.startsWith("backup restore ams "));
+  }
+
+  @Test
   void withoutBackupsNeitherDeviceIsStopped() {
     assertThat(commands(assess("fra", "ams")))
+        .anyMatch(line -> line.startsWith("ring join ams2.welcome"))
         .containsOnlyOnce("device remove ams fra --revoke-now")
         .noneMatch(line -> line.startsWith("systemctl stop"))
-        .filteredOn(line -> line.startsWith("ring join"))
+        .filteredOn(line -> line.startsWith("ring join --site"))
         .hasSize(2)
         .allMatch(line -> line.endsWith("--token"));
     reports.state("no-shares", "fra", "ams");
@@ -263,9 +281,12 @@ void damagedFilesAreRestoredUnderTheirToken() {
                     "fra",
                     RenewingBackups.of(ring, "fra").orElseThrow().id())));
     assertThat(commands(assess())).containsExactly("backup seal --follow");
-report(tag -> new RenewalReport(tag, Set.of(RenewalReport.Condition.STORE_FULL), "file" + tag).text());
-assertThat(commands(assess())).isEmpty();
-assertThat(assess().plan().get(0).stage()).isEqualTo(Stage.RENEWAL);
+    report(
+        tag ->
+            new RenewalReport(tag, Set.of(RenewalReport.Condition.STORE_FULL), "file" + tag)
+                .text());
+    assertThat(commands(assess())).isEmpty();
+    assertThat(assess().plan().get(0).stage()).isEqualTo(Stage.RENEWAL);
     renew();
     assertThat(commands(assess())).singleElement().asString().startsWith("key refresh");
   }

@@ -1,9 +1,9 @@
 package io.countersign.deploy.doctor.internal;
 
-import io.countersign.admin.internal.session.AccessRepair;
 import io.countersign.admin.internal.host.SiteApprovers;
 import io.countersign.admin.internal.ring.RolledBackNodes;
 import io.countersign.admin.internal.service.PublicHealth;
+import io.countersign.admin.internal.session.AccessRepair;
 import io.countersign.admin.internal.site.UnitReport.Unit;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
@@ -79,8 +79,12 @@ final class HostedNode {
           : Optional.empty();
     }
     if (!Files.exists(files.config()) && !Files.notExists(files.config())) {
-return fault(FindingCause.UNIT_FAILING, "its directory cannot be entered", AccessRepair.of(files.path())); }
-if (RingSites.isUnused(ring, party.name())
+      return fault(
+          FindingCause.UNIT_FAILING,
+          "its directory cannot be entered",
+          AccessRepair.of(files.path()));
+    }
+    if (RingSites.isUnused(ring, party.name())
         && !unit.isWanted()
         && (!Files.exists(files.config()) || SiteApprovers.in(folder).isDormant(party.name()))) {
       return Files.exists(files.config())
