@@ -276,7 +276,8 @@ public record Restore(
     try {
       List<RestorePreview> opened = new ArrayList<>();
       for (BackupFile file : files) {
-        RestorePreview backup = RestorePreview.of(replaced.ring(), file, keys.get(opened.size()));
+        RestorePreview backup =
+            RestorePreview.of(folder(), replaced.ring(), file, keys.get(opened.size()));
         if (backup.damage().isPresent()
             && (replaced.isHere(file) || (chosen && !trust.partial()))) {
           listener.progress(backup.damage().get());

@@ -1,10 +1,11 @@
 package io.countersign.admin.internal.backup;
 
 import io.countersign.admin.AdminException;
+import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.backup.CopyState;
-import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +21,8 @@ import java.util.Optional;
 @SuppressWarnings("ArrayRecordComponent") // The key must be wipeable.
 record RestorePreview(
     BackupFile file, byte[] key, Optional<FormerProtection> protection, Optional<String> damage) {
-  static RestorePreview of(Ring ring, BackupFile file, byte[] key) throws IOException {
+  static RestorePreview of(RingFolder folder, Ring ring, BackupFile file, byte[] key)
+      throws IOException {
     List<FormerProtection> found = new ArrayList<>();
     ShareCheck shares = new ShareCheck();
     Archive.Visitor reader =
@@ -33,19 +35,26 @@ record RestorePreview(
         };
     try {
       file.open(key.clone(), content -> Archive.read(content, reader));
-      return new RestorePreview(file, key, found.stream().findFirst(), damage(ring, file, shares));
+      return new RestorePreview(
+          file, key, found.stream().findFirst(), damage(folder, ring, file, shares));
     } finally {
       shares.forget();
     }
   }
 
-  private static Optional<String> damage(Ring ring, BackupFile file, ShareCheck shares) {
+  private static Optional<String> damage(
+      RingFolder folder, Ring ring, BackupFile file, ShareCheck shares) throws IOException {
     List<Ring.KeySet> keys = CopyState.usableKeys(ring, Copies.entry(ring, file));
     try {
+      LockCheck locks = new LockCheck(folder, file.header().party());
+      keys.forEach(key -> shares.lock(key).ifPresent(lock -> locks.require(key, Json.write(lock))));
       shares.require(file.header().party(), keys);
       return Optional.empty();
     } catch (AdminException | EvidenceException e) {
-      return Optional.of("in " + file.path().getFileName() + ", " + Causes.of(e));
+      return Optional.of(
+          "a share in "
+              + file.path().getFileName()
+              + " is missing or damaged, or does not match the ring's record");
     }
   }
 
