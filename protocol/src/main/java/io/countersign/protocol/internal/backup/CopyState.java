@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.custody.HotStandbys;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
+import io.countersign.protocol.evidence.internal.form.Memo;
 import io.countersign.protocol.internal.unlock.Keepers;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -37,6 +38,10 @@ public record CopyState(
   public static final String UNOPENABLE = "unopenable";
   public static final String STALE = "stale";
   public static final String REVOKED = "revoked";
+
+  /** By enrolment. One assessment asks for each custodian's key hundreds of times. */
+  private static final Memo<String, String> AGREEMENT_KEYS =
+      new Memo<>(64, text -> Enrolment.verified(text).agreementKey());
 
   /** Returns true if it has the party's present keys and shares. */
   public boolean current() {
@@ -190,7 +195,7 @@ public record CopyState(
     return ring.agent(custodian.name()).filter(ring::revokes).isPresent()
         || ring.policy()
             .person(custodian.name())
-            .map(person -> Enrolment.verified(person.enrolment()).agreementKey())
+            .map(person -> AGREEMENT_KEYS.of(person.enrolment()))
             .filter(key -> !key.equalsIgnoreCase(custodian.agreement()))
             .isPresent();
   }
