@@ -105,7 +105,7 @@ public final class Cures {
                     .afterLoss(
                         node, mayBeLost(kept, parties).and(one -> !hasOwnCure(kept, one, parties)))
                 : List.of(),
-            renew(kept, node)));
+            leavesWithItsDevice(kept, node, parties) ? List.of(REVIEW) : renew(kept, node)));
     return steps;
   }
 
@@ -145,6 +145,18 @@ public final class Cures {
                             : step.given("no copy of it exists").in(Stage.FALLBACK)))
         .map(step -> step.given(loss))
         .toList();
+  }
+
+  /**
+   * Returns true for the source of a silent site, which is replaced as a whole while a token fails.
+   */
+  private static boolean leavesWithItsDevice(
+      Safeguards kept, String node, List<PartyState> parties) {
+    return !kept.failing().isEmpty()
+        && parties.stream()
+            .filter(one -> one.is(Sign.DOWN))
+            .flatMap(one -> RingSites.source(kept.ring(), one.name()).stream())
+            .anyMatch(node::equals);
   }
 
   private static List<Step> renew(Safeguards kept, String node) {

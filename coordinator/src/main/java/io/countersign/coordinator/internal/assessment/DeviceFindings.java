@@ -149,21 +149,29 @@ final class DeviceFindings {
               .in(Stage.REPAIR));
     }
     // Each other device that is down has its own finding, and may yet be started.
+    // One whose token fails could keep no new share, so the same order replaces it.
     Replacement replacement =
-        new Replacement(shares, Stream.concat(Stream.of(device), broken.stream()).toList());
+        new Replacement(
+            shares,
+            Stream.of(List.of(device), broken, kept.failing())
+                .flatMap(List::stream)
+                .distinct()
+                .toList());
     List<Ring.KeySet> doomed = dependingOn(device);
     boolean waits = mayWaitForToken(device);
     String loss = waits ? "its directory or its token's key is lost" : IF_LOST;
     List<Step> anew = List.of();
-    if (isReplaceable()) {
+    if (isReplaceable() && !awaitsOtherRestore()) {
       anew = waits ? replacement.whileRunning() : replacement.afterLoss();
     }
-    if (prefersRestore(device)) {
+    if (prefersRestore(device) && kept.isConfirmed(device)) {
       cure.addAll(Cures.ifLost(loss, restore(device), anew));
+    } else if (prefersRestore(device)) {
+      restoreOrElse(device, anew).forEach(step -> cure.add(step.given(loss)));
     } else if (awaitsOtherRestore()) {
       cure.add(Cures.REVIEW.onlyIf(loss));
     } else if (!anew.isEmpty()) {
-      anew.forEach(step -> cure.add(step.given(loss)));
+      afterNeighbours(device, anew).forEach(step -> cure.add(step.given(loss)));
     } else if (doomed.isEmpty() || doomed.stream().anyMatch(Shares::isAdmin)) {
       restore(device).forEach(step -> cure.add(step.given(loss)));
     } else {
@@ -187,6 +195,40 @@ final class DeviceFindings {
         cure);
   }
 
+  /**
+   * Returns both ways for a backup that may have been lost with its host, since either is likely.
+   */
+  private List<Step> restoreOrElse(String device, List<Step> anew) {
+    List<Step> otherwise =
+        anew.isEmpty()
+            ? List.of(
+                Step.byHand(
+                        "bring back the other devices, and ask again: nothing else replaces the shares of "
+                            + device)
+                    .in(Stage.REVIEW))
+            : afterNeighbours(device, anew);
+    return Stream.concat(
+            restore(device).stream().map(step -> step.given("a copy of it exists")),
+            otherwise.stream().map(step -> step.given("no copy of it exists")))
+        .toList();
+  }
+
+  /**
+   * Confirms the restore of the host's coordinator first. Only a device reports an unlisted
+   * restore, which stops its renewal.
+   */
+  private List<Step> afterNeighbours(String device, List<Step> anew) {
+    String coordinator = shares.status().coordinator();
+    return Cures.isInstalled(ring, device)
+            && Rebuilding.neighbours(ring, device).contains(coordinator)
+            && kept.renews(coordinator)
+        ? Stream.concat(
+                Stream.of(new Restoring(kept).confirm().onlyIf("the coordinator was restored")),
+                anew.stream())
+            .toList()
+        : anew;
+  }
+
   /** Returns true for a silent device with a token, unless its whole site is silent. */
   private boolean mayWaitForToken(String device) {
     return kept.hasToken(device)
@@ -198,7 +240,7 @@ final class DeviceFindings {
     return kept.backup(device).isPresent()
         && (!kept.failing().isEmpty()
             || ((kept.renews(device) || Cures.isInstalled(ring, device))
-                && (kept.isConfirmed(device) || !isReplaceable())));
+                && (kept.isConfirmed(device) || mayWaitForToken(device) || !isReplaceable())));
   }
 
   /** A replacement would outdate the backup of a device whose token fails. */

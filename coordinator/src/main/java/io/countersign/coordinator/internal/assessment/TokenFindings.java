@@ -134,6 +134,13 @@ final class TokenFindings {
 
   /** Replaces all devices without a token together, because none of them could keep a new share. */
   private List<Step> replacing(String device) {
+    if (isOrderedOut(device)) {
+      return List.of(
+          Step.byHand(
+                  "keep %s running until the resharings that replace it have ended"
+                      .formatted(device))
+              .in(Stage.REVIEW));
+    }
     List<String> old =
         Stream.of(kept.failing(), List.of(device), DeviceFindings.broken(shares))
             .flatMap(List::stream)
@@ -148,9 +155,27 @@ final class TokenFindings {
     }
     return shares.livingAt(device).stream()
             .allMatch(
-                key -> shares.holders(key, Share.USABLE::equals).size() >= key.record().threshold())
+                key ->
+                    shares.holders(key, Share.USABLE::equals).size() >= key.record().threshold()
+                        && shares.holders(key, Share.AWAY::equals).isEmpty())
         ? replacement.whileRunning()
         : List.of(comeBack(device));
+  }
+
+  private boolean isOrderedOut(String device) {
+    List<Ring.KeySet> keys = shares.livingAt(device);
+    return !keys.isEmpty()
+        && keys.stream()
+            .allMatch(
+                key ->
+                    ring.policy()
+                        .custody()
+                        .reshare(key.name())
+                        .filter(
+                            order ->
+                                kept.failing().stream()
+                                    .allMatch(one -> order.holder(one).isEmpty()))
+                        .isPresent());
   }
 
   private static Step comeBack(String device) {
