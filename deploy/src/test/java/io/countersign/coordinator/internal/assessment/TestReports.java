@@ -25,6 +25,7 @@ final class TestReports {
   private final List<CustodyView.Order> orders = new ArrayList<>();
   private final Map<String, String> builds = new HashMap<>();
   private final List<String> unread = new ArrayList<>();
+  private String coordinator = "hub";
   private Optional<Signs> signs = Optional.empty();
 
   TestReports(Ring ring) {
@@ -70,6 +71,11 @@ final class TestReports {
     return this;
   }
 
+  TestReports from(String name) {
+    coordinator = name;
+    return this;
+  }
+
   TestReports unread(String what) {
     unread.add(what);
     return this;
@@ -80,18 +86,18 @@ final class TestReports {
   }
 
   TestReports blocked(String device, String reason, String text) {
-    return order(List.of(new CustodyView.Wait(device, reason, "")), text);
+    return order(TestRing.MAIN, List.of(new CustodyView.Wait(device, reason, "")), text);
   }
 
   TestReports underWay() {
-    return order(List.of(), "preparing");
+    return order(TestRing.MAIN, List.of(), "preparing");
   }
 
-  private TestReports order(List<CustodyView.Wait> waits, String text) {
+  TestReports order(String key, List<CustodyView.Wait> waits, String text) {
     orders.add(
         new CustodyView.Order(
             "id",
-            TestRing.MAIN,
+            key,
             "ordered",
             2,
             List.of(),
@@ -116,7 +122,7 @@ final class TestReports {
             .toList();
     StatusView status =
         new StatusView(
-            "test", ring.sequence(), "hub", "", 0, devices, agents, List.of(), 0, List.of());
+            "test", ring.sequence(), coordinator, "", 0, devices, agents, List.of(), 0, List.of());
     LocksView all = new LocksView(List.copyOf(locks.values()));
     return new Facts(
         ring,

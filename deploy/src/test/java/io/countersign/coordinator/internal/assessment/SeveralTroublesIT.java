@@ -1,0 +1,72 @@
+package io.countersign.coordinator.internal.assessment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Follows the advice for every set of up to three troubles, in a ring with all protections. */
+class SeveralTroublesIT {
+  private static final SiteRecords RECORDS = new SiteRecords();
+
+  @ParameterizedTest
+  @EnumSource(Incident.Reading.class)
+  void theAdviceLosesNothingAndEndsItsFindings(Incident.Reading reading) {
+    check(reading, SeveralTroublesIT::isCommon);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Incident.Reading.class)
+  @Tag("slow")
+  void theSameHoldsForAnyThreeTroubles(Incident.Reading reading) {
+    check(reading, troubles -> !isCommon(troubles));
+  }
+
+  private static boolean isCommon(List<Trouble> troubles) {
+    return troubles.size() < 3
+        || troubles.containsAll(List.of(Trouble.TOKEN_OF_FRA, Trouble.TOKEN_OF_AMS));
+  }
+
+  /** Fails with the steps of the smallest case of each violation. */
+  private static void check(Incident.Reading reading, Predicate<List<Trouble>> chosen) {
+    Map<String, String> smallest = new LinkedHashMap<>();
+    for (List<Trouble> troubles : cases().stream().filter(chosen).toList()) {
+      for (boolean locked : troubles.size() < 2 ? List.of(false, true) : List.of(true)) {
+        Incident incident = new Incident(Trouble.strike(RECORDS, locked, troubles), reading);
+        incident
+            .violation()
+            .ifPresent(
+                what ->
+                    smallest.merge(
+                        what,
+                        "%n== %s%n%s%n%s"
+                            .formatted(
+                                what, incident.story(), troubles + (locked ? " locked" : "")),
+                        (first, later) -> first + " " + troubles));
+      }
+    }
+    assertThat(smallest.values()).isEmpty();
+  }
+
+  private static List<List<Trouble>> cases() {
+    Trouble[] all = Trouble.values();
+    return IntStream.range(0, 1 << all.length)
+        .filter(set -> Integer.bitCount(set) <= 3)
+        .mapToObj(
+            set ->
+                IntStream.range(0, all.length)
+                    .filter(i -> (set >> i & 1) == 1)
+                    .mapToObj(i -> all[i])
+                    .toList())
+        .filter(Trouble::fit)
+        .sorted(Comparator.comparing(List::size))
+        .toList();
+  }
+}
