@@ -96,6 +96,30 @@ class CommandTreeIT {
     assertThat(hasItsOptions(root, "node protect %s --pin-file FILE")).isFalse();
   }
 
+  /** Reads the source, so it also covers the cures that no test provokes. */
+  @Test
+  void curesNameCurrentCommandsWithTheirOptions() throws IOException {
+    CommandLine root = CountersignCommand.commandLine();
+    Pattern call =
+        Pattern.compile(
+            "(?:Step|Cures)\\.run\\(\\s*+(\"(?:[^()]++|\\((?:[^()]++|\\([^()]*+\\))*+\\))*+)");
+    Pattern literal = Pattern.compile("\"([^\"]*+)\"");
+    assertThat(mentions(call, "java"))
+        .map(arguments -> arguments.replaceAll("\\+ \"[^\"]*+\"", ""))
+        .map(
+            arguments ->
+                String.join(
+                    " ", literal.matcher(arguments).results().map(word -> word.group(1)).toList()))
+        .contains("ring renew --all", "key reshare --cancel")
+        // Its subcommand is a variable.
+        .filteredOn(line -> !line.equals("service --node"))
+        .filteredOn(
+            line ->
+                !isCurrent(root, List.of(line.strip().split(" +", -1)))
+                    || !hasItsOptions(root, line.replace(",", "")))
+        .isEmpty();
+  }
+
   /** Values are not parsed, because messages have placeholders for them. */
   private static boolean hasItsOptions(CommandLine root, String line) {
     String typed = line.split("[,.&] | -- ", -1)[0];
