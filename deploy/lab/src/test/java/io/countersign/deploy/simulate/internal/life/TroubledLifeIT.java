@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class TroubledLifeIT {
   @ParameterizedTest
-  @ValueSource(longs = {10, 11})
+  @ValueSource(longs = {10, 11, 33})
   void thePlanHealsTheRing(long seed) {
     List<String> lines = new ArrayList<>();
     Outcome outcome = Life.run(seed, lines::add);
