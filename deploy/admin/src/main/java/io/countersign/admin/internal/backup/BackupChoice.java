@@ -190,6 +190,7 @@ final class BackupChoice {
       if (!named.matches() || Long.parseLong(named.group(1)) > toBeat) {
         Optional<Candidate> found = examine(file, fetched.resolve(file.name()));
         if (found.filter(one -> one.state.current()).isPresent()) {
+          warnOfLaterRecord(found.orElseThrow(), files);
           return found;
         }
         if (found.filter(one -> one.file.header().record() > toBeat).isPresent()) {
@@ -198,6 +199,22 @@ final class BackupChoice {
       }
     }
     return stale;
+  }
+
+  /**
+   * Warns if another file names an unknown record, because an old file is current by its own
+   * records. The later record is not preferred, since the ring may have been taken back.
+   */
+  private void warnOfLaterRecord(Candidate taken, List<BackupStore.Stored> files) {
+    for (BackupStore.Stored other : files) {
+      Matcher named = RECORD.matcher(other.name());
+      if (named.matches() && Long.parseLong(named.group(1)) > taken.ring.sequence()) {
+        listener.progress(
+            "WARNING: %s names a record after %d, so %s may be an old file that was sent again, with stale shares: give the ring's latest records with --welcome, or the time of a theft with --before"
+                .formatted(other.name(), taken.ring.sequence(), taken.stored.name()));
+        return;
+      }
+    }
   }
 
   /** A failing store ends the search, so that a bad connection never selects an older file. */

@@ -224,6 +224,22 @@ class RestoreByNameIT {
   }
 
   @Test
+  void anEmptyHostWarnsOfAnOldFileThatWasSentAgain() throws Exception {
+    store(DEVICE, 2, Files.readAllBytes(signAsDevice(-1, 1).path()));
+    sign(RingChange.of(ring).refresh(TestRing.MAIN));
+    records.add(new TestResharing(MADE).commit(ring, TestRing.MAIN));
+    String warning = "WARNING: " + signAsDevice(1, 2).path().getFileName();
+    var trust = new BackupTrust(List.of(ring.genesis().hex()), Optional.empty(), false);
+    var restore =
+        new Restore(home, ring.name(), trust, new CustodianCards(List.of()), List.of(), listener);
+
+    restore.nodes(before(2), false);
+    assertThat(lines).noneMatch(line -> line.startsWith(warning));
+    restore.nodes(before(3), false);
+    assertThat(lines).anyMatch(line -> line.startsWith(warning) && line.contains("--welcome"));
+  }
+
+  @Test
   void aSiteRestoresFromItsOwnDirectoryWhileTheStoreIsDown() throws Exception {
     sealNode(-1);
     Renewal.Settings unused =
