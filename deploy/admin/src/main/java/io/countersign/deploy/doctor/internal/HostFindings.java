@@ -149,6 +149,10 @@ final class HostFindings {
           .judge(Optional.ofNullable(records.get(node)));
     }
     UnitFindings unit = new UnitFindings("node " + node, host.report().of(node));
+    Optional<Finding> closed = HostedNode.inaccessible(folder.node(node), unit);
+    if (closed.isPresent()) {
+      return closed;
+    }
     return Files.exists(folder.node(node).config())
         ? unit.down(host.uptime()).or(unit::disabled)
         : Optional.of(

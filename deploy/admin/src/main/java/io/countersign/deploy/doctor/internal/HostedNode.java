@@ -78,11 +78,9 @@ final class HostedNode {
               List.of(Step.system("systemctl", "disable", "--now", unit.name())))
           : Optional.empty();
     }
-    if (!Files.exists(files.config()) && !Files.notExists(files.config())) {
-      return fault(
-          FindingCause.UNIT_FAILING,
-          "its directory cannot be entered",
-          AccessRepair.of(files.path()));
+    Optional<Finding> closed = inaccessible(files, findings);
+    if (closed.isPresent()) {
+      return closed;
     }
     if (RingSites.isUnused(ring, party.name())
         && !unit.isWanted()
@@ -165,6 +163,17 @@ final class HostedNode {
                             lag,
                             cures.catchUp()))
                     .filter(one -> behind));
+  }
+
+  /** Returns a finding if this user cannot tell whether a node's files exist. */
+  static Optional<Finding> inaccessible(RingFolder.NodeFolder files, UnitFindings unit) {
+    return Files.exists(files.config()) || Files.notExists(files.config())
+        ? Optional.empty()
+        : Optional.of(
+            unit.fault(
+                FindingCause.UNIT_FAILING,
+                "its directory cannot be entered",
+                AccessRepair.of(files.path())));
   }
 
   private Optional<Finding> fault(FindingCause cause, String text, List<Step> cure) {

@@ -15,6 +15,7 @@ import io.countersign.admin.internal.party.PartyChanges;
 import io.countersign.admin.internal.ring.LocalFindings;
 import io.countersign.admin.internal.site.UnitReport;
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfig;
@@ -226,6 +227,17 @@ class HostFindingsIT {
         .contains("sudo countersign ring rebuild", "--lost fra-pulse");
     PrivateFiles.deleteTree(folder().path());
     assertThat(only("node-files-lost")).startsWith("node fra:");
+  }
+
+  /** A link to itself stands in for a lack of permission, which root would not notice. */
+  @Test
+  void aNodeOutOfReachIsNeitherReplacedNorStopped() throws Exception {
+    for (String node : folder().nodeNames()) {
+      Path config = folder().node(node).config();
+      Files.delete(config);
+      Files.createSymbolicLink(config, config);
+      assertThat(findings()).isNotEmpty().allMatch(one -> one.has(FindingCause.UNIT_FAILING));
+    }
   }
 
   @Test
