@@ -8,10 +8,6 @@ import java.util.List;
  * after at most {@link LogLimits#BATCH_RECORDS} entries. Does not verify signatures.
  */
 final class ChainValidator {
-  /** The reason reported for a broken hash link. */
-  static final String WRONG_LINK =
-      "prev is not the hash of the line before: this line or that one was altered";
-
   private final NodeIdentity identity;
   private final List<LogRecord> batch = new ArrayList<>();
   private LogHead head;
@@ -39,7 +35,7 @@ final class ChainValidator {
       throw new MalformedLine("number is " + record.n() + ", wanted " + (n + 1));
     }
     if (!record.prev().equals(prev)) {
-      throw new MalformedLine(WRONG_LINK);
+      throw MalformedLine.wrongLink();
     }
     if (record.isGenesis() != (n == 0)) {
       throw new MalformedLine("the first entry, and only that one, must be of kind genesis");

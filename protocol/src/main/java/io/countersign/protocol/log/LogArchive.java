@@ -198,7 +198,7 @@ public final class LogArchive {
         throw LogDamaged.at(store.name(flaw.segment()), flaw.line(), flaw.reason());
       }
       if (!scan.head().equals(kept.before())) {
-        throw LogDamaged.at(store.name(kept.segment()), 1, ChainValidator.WRONG_LINK);
+        throw LogDamaged.at(store.name(kept.segment()), 1, MalformedLine.wrongLink().reason());
       }
       Path archive = folder.resolve(FOLDER);
       FileLogStore.createFolder(archive);

@@ -22,7 +22,12 @@ final class LogScan {
    *
    * @param record the entry number expected at that location
    */
-  record Flaw(int segment, long line, long offset, long record, String reason) {}
+  record Flaw(
+      int segment, long line, long offset, long record, String reason, boolean isWrongLink) {
+    Flaw(int segment, long line, long offset, long record, String reason) {
+      this(segment, line, offset, record, reason, false);
+    }
+  }
 
   private final LogStore store;
   private final ChainValidator chain;
@@ -89,7 +94,7 @@ final class LogScan {
         try {
           take(line);
         } catch (MalformedLine e) {
-          flaw = new Flaw(segment, line.number, line.start, record, e.reason());
+          flaw = new Flaw(segment, line.number, line.start, record, e.reason(), e.isWrongLink());
           return;
         }
         end = line.end;

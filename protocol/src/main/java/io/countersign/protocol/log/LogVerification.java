@@ -159,7 +159,7 @@ public final class LogVerification {
       throws IOException {
     boolean other =
         flaw.record() > 1
-            && reason.equals(ChainValidator.WRONG_LINK)
+            && flaw.isWrongLink()
             && isSealedAsItStands(store, flaw, identity, verifier);
     if (!other) {
       return new Damaged(store.name(flaw.segment()), flaw.line(), flaw.record(), lastGood, reason);

@@ -159,6 +159,11 @@ final class Planner {
 
   /** Summarizes the approvals at the t devices that are closest to their quorum. */
   RequestView.People people(List<String> approved, List<RequestView.DeclinedView> declined) {
+    return people("people", approved, declined);
+  }
+
+  RequestView.People people(
+      String noun, List<String> approved, List<RequestView.DeclinedView> declined) {
     int need = 0;
     int missing = 0;
     StringJoiner needs = new StringJoiner(", ");
@@ -179,7 +184,8 @@ final class Planner {
       needs(close).ifPresent(needs::add);
     }
     String text =
-        "people "
+        noun
+            + " "
             + (need - missing)
             + " of "
             + need
@@ -227,9 +233,13 @@ final class Planner {
 
   /** Returns one sentence on what prevents signing now, or an empty string. */
   String missing() {
+    return missing("people");
+  }
+
+  String missing(String noun) {
     List<String> parts = new ArrayList<>();
     if (!approvalsComplete()) {
-      parts.add(people(List.of(), List.of()).text());
+      parts.add(people(noun, List.of(), List.of()).text());
     }
     RequestView.Devices devices = devices();
     if (devices.have() < threshold) {

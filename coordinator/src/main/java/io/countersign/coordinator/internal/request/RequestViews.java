@@ -36,7 +36,7 @@ public final class RequestViews {
     boolean waits = state.equals(RequestView.COLLECTING) || state.equals(RequestView.WAITING);
     Optional<String> failing = stored.isOpen() ? Attempts.whyFailing(progress) : Optional.empty();
     String missing =
-        waits ? counted(missing(quorumView, failing), stored, quorumView) : failing.orElse("");
+        waits ? missing(noun(stored, quorumView), quorumView, failing) : failing.orElse("");
     return new RequestView(
         resolved.id().hex(),
         request.name(),
@@ -66,8 +66,9 @@ public final class RequestViews {
   /** Returns the approval progress, whose text also says who approved for somebody else. */
   private RequestView.People people(
       RequestState stored, TransientState progress, QuorumView quorumView) {
+    String noun = noun(stored, quorumView);
     RequestView.People people =
-        quorumView.planner().people(approved(stored, quorumView), declined(stored, progress));
+        quorumView.planner().people(noun, approved(stored, quorumView), declined(stored, progress));
     if (stored.signature().isPresent() && people.have() < people.need()) {
       // It had its quorum under the record of its time.
       int count = Math.min(people.need(), people.approved().size());
@@ -75,11 +76,11 @@ public final class RequestViews {
           new RequestView.People(
               count,
               count,
-              "people " + count + " of " + count,
+              noun + " " + count + " of " + count,
               people.approved(),
               people.declined());
     }
-    StringBuilder text = new StringBuilder(counted(people.text(), stored, quorumView));
+    StringBuilder text = new StringBuilder(people.text());
     quorumView.devices().stream()
         .flatMap(device -> quorumView.approvals(device).values().stream())
         .flatMap(approval -> quorumView.acting(approval).stream())
@@ -92,12 +93,12 @@ public final class RequestViews {
   }
 
   /**
-   * Renames a leading count of people if the key has only machines, or has rebuilders. A record
+   * Returns "people", or "approvers" if the key has only machines, or has rebuilders. A record
    * without a policy does not say who is a person.
    */
-  private String counted(String text, RequestState stored, QuorumView quorumView) {
-    if (!text.startsWith("people ") || !Feature.POLICY.in(ring.formatVersion())) {
-      return text;
+  private String noun(RequestState stored, QuorumView quorumView) {
+    if (!Feature.POLICY.in(ring.formatVersion())) {
+      return "people";
     }
     String key = stored.resolved().key().name();
     List<String> names =
@@ -108,11 +109,11 @@ public final class RequestViews {
     boolean machines =
         names.stream().noneMatch(quorumView::isPerson)
             || names.stream().anyMatch(name -> Rebuilders.isRebuilder(ring.policy(), name, key));
-    return machines ? "approvers" + text.substring("people".length()) : text;
+    return machines ? "approvers" : "people";
   }
 
-  private static String missing(QuorumView quorumView, Optional<String> failing) {
-    String missing = quorumView.planner().missing();
+  private static String missing(String noun, QuorumView quorumView, Optional<String> failing) {
+    String missing = quorumView.planner().missing(noun);
     List<String> people = quorumView.awaited().waitsFor();
     List<String> parts = new ArrayList<>(List.of(missing));
     if (!people.isEmpty()) {

@@ -22,6 +22,7 @@ import io.countersign.coordinator.internal.history.HistoryQuery;
 import io.countersign.coordinator.internal.history.UsedFormats;
 import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.coordinator.internal.retention.ArchivingView;
+import io.countersign.deploy.client.internal.CoordinatorState;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.internal.RecordFiles;
@@ -110,18 +111,25 @@ public final class ApiClient {
   /** Returns each configured coordinator's state: "serves", "stands by" or "does not answer". */
   public Map<String, String> coordinators() throws InterruptedException {
     Map<String, String> all = new LinkedHashMap<>();
+    coordinatorStates().forEach((name, state) -> all.put(name, state.text()));
+    return all;
+  }
+
+  /** Returns each configured coordinator's state. The type is internal. */
+  public Map<String, CoordinatorState> coordinatorStates() throws InterruptedException {
+    Map<String, CoordinatorState> all = new LinkedHashMap<>();
     for (CoordinatorConnection line : coordinators.connections()) {
-      String state;
+      CoordinatorState state;
       try {
         byte[] unused =
             line.send("/v1/health", CoordinatorConnection.ANSWER, HttpRequest.Builder::GET);
-        state = "serves";
+        state = CoordinatorState.SERVING;
       } catch (ClientException e) {
         state =
             switch (e.code()) {
-              case "unreachable" -> "does not answer";
-              case "standby" -> "stands by";
-              default -> "serves";
+              case "unreachable" -> CoordinatorState.UNREACHABLE;
+              case "standby" -> CoordinatorState.STANDBY;
+              default -> CoordinatorState.SERVING;
             };
       }
       all.put(line.coordinator(), state);

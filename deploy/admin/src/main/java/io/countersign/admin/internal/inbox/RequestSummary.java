@@ -172,14 +172,13 @@ public record RequestSummary(
     String plain = NamedFile.plain(name);
     String lead =
         headline
-            .map(Headline::text)
             .map(
-                text ->
-                    (isRecord() && text.startsWith(Headline.RING_CHANGE))
-                            || text.endsWith(" " + plain)
-                            || text.endsWith(SafeText.quoted(plain))
-                        ? text
-                        : text + "; " + plain)
+                one ->
+                    (isRecord() && one.kind().equals(Headline.RING_CHANGE))
+                            || one.text().endsWith(" " + plain)
+                            || one.text().endsWith(SafeText.quoted(plain))
+                        ? one.text()
+                        : one.text() + "; " + plain)
             .orElse(plain);
     // In most formats, the signed bytes are far fewer than the file's.
     String extent =

@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.session;
 
 import io.countersign.coordinator.StatusView;
+import io.countersign.deploy.client.internal.CoordinatorState;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.node.DeviceToken;
 import java.io.IOException;
@@ -17,7 +18,7 @@ public interface LiveRing extends AutoCloseable {
   List<DeviceToken> deviceTokens() throws InterruptedException;
 
   /** Returns the state of each coordinator. */
-  Map<String, String> coordinators() throws InterruptedException;
+  Map<String, CoordinatorState> coordinators() throws InterruptedException;
 
   /** See {@link RecordSync#fetch}. */
   void fetch() throws IOException, InterruptedException;
@@ -42,8 +43,8 @@ public interface LiveRing extends AutoCloseable {
       }
 
       @Override
-      public Map<String, String> coordinators() throws InterruptedException {
-        return session.api().coordinators();
+      public Map<String, CoordinatorState> coordinators() throws InterruptedException {
+        return session.api().coordinatorStates();
       }
 
       @Override

@@ -9,6 +9,7 @@ import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.client.ApiClient;
+import io.countersign.deploy.client.internal.CoordinatorState;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.form.Feature;
@@ -69,18 +70,18 @@ public final class RingFacts {
 
   private static List<Sign> coordinators(ApiClient api, Ring ring) throws InterruptedException {
     List<Ring.Party> all = ring.inForce(Role.COORDINATOR);
-    Map<String, String> states = all.size() > 1 ? api.coordinators() : Map.of();
-    return all.stream()
-        .map(one -> coordinator(one.name(), states.getOrDefault(one.name(), "")))
-        .toList();
+    Map<String, CoordinatorState> states = all.size() > 1 ? api.coordinatorStates() : Map.of();
+    return all.stream().map(one -> coordinator(one.name(), states)).toList();
   }
 
-  private static Sign coordinator(String name, String state) {
-    return switch (state) {
-      case "" -> Sign.unknown(name, "this requester does not have its address");
-      case "does not answer" -> new Sign(name, Sign.DOWN, -1, state);
-      default -> new Sign(name, Sign.UP, 0, state);
-    };
+  private static Sign coordinator(String name, Map<String, CoordinatorState> states) {
+    CoordinatorState state = states.get(name);
+    if (state == null) {
+      return Sign.unknown(name, "this requester does not have its address");
+    }
+    return state == CoordinatorState.UNREACHABLE
+        ? new Sign(name, Sign.DOWN, -1, state.text())
+        : new Sign(name, Sign.UP, 0, state.text());
   }
 
   private static List<String> promised(ApiClient api, Ring ring) throws InterruptedException {

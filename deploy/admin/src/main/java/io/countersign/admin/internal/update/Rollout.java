@@ -7,6 +7,7 @@ import io.countersign.admin.internal.session.LiveRing;
 import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.Ticker;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.client.internal.CoordinatorState;
 import io.countersign.deploy.local.internal.BuildTrial;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -217,7 +218,7 @@ final class Rollout {
           node.party().role() != Role.COORDINATOR
               ? Set.of()
               : live.coordinators().entrySet().stream()
-                  .filter(entry -> !entry.getValue().equals("does not answer"))
+                  .filter(entry -> entry.getValue() != CoordinatorState.UNREACHABLE)
                   .map(Map.Entry::getKey)
                   .collect(Collectors.toSet());
       RingView view = new RingView(live.ring(), live.status(), answering);

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.session;
 import io.countersign.client.ClientException;
 import io.countersign.coordinator.StatusView;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.client.internal.CoordinatorState;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
@@ -126,12 +127,16 @@ public final class FakeRing implements LiveRing {
   }
 
   @Override
-  public Map<String, String> coordinators() {
+  public Map<String, CoordinatorState> coordinators() {
     return latest.inForce(Role.COORDINATOR).stream()
         .map(Ring.Party::name)
         .collect(
             Collectors.toMap(
-                name -> name, name -> states.containsKey(name) ? "does not answer" : "serves"));
+                name -> name,
+                name ->
+                    states.containsKey(name)
+                        ? CoordinatorState.UNREACHABLE
+                        : CoordinatorState.SERVING));
   }
 
   @Override
