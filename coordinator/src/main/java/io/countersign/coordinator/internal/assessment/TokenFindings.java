@@ -187,6 +187,10 @@ final class TokenFindings {
 
   /** Returns true if a listed copy has the share, and its file is known to exist. */
   private boolean isSaved(Ring.KeySet key, String device) {
+    if (shares.isInCopy(key, device)
+        && kept.receipts().filter(known -> known.isOnHost(ring, device)).isPresent()) {
+      return true;
+    }
     return shares.isInCopy(key, device)
         && ring.policy().custody().copiesOf(device).stream()
             .filter(copy -> CopyState.usableKeys(ring, copy).contains(key))

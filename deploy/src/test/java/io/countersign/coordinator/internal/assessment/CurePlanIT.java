@@ -308,6 +308,19 @@ class CurePlanIT {
   }
 
   @Test
+  void aFileOnTheHostOutlastsItsTokenWhileTheStoreIsDown() {
+    approveBackups("bo", "cy", "dee");
+    report(
+        tag ->
+            new RenewalReport(tag, Set.of(RenewalReport.Condition.STORE_UNREACHABLE), "").text());
+
+    assertThat(assess().findings())
+        .filteredOn(one -> one.state().isFault())
+        .extracting(Finding::cause)
+        .containsExactly("backup-store-failing");
+  }
+
+  @Test
   void firstBackupsRenewAndCoverTheCoordinator() {
     assertThat(commands(assess()))
         .contains("backup seal --follow --via COMMAND")
