@@ -244,9 +244,7 @@ public final class Rehearsal {
       state = Answer.FAILED;
       text =
           (answer.detail().isEmpty() ? "it is still locked" : answer.detail())
-              + "; run countersign doctor on its machine, and if the share is lost, countersign"
-              + " key refresh "
-              + key.name();
+              + "; keep the device running, and follow the steps of countersign status, or of countersign doctor on its machine";
     }
     String share = key.name() + "/" + proof.record().family().label();
     return new Finding("device", device, share, state, text);
