@@ -19,7 +19,7 @@ refresh_all dee
 await_renewed
 
 lose_and_restore fra ams
-confirm_restore fra ams
+confirm_restore
 unlock_main
 check_restore
 refresh_all ada

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # sites.sh sets the variables.
-# The steps of back-up-and-restore.md. The host vault stores the backups, in one SSH account for each site.
+# The steps of back-up-and-restore.md. The host vault stores the backups, in one append-only account for each site.
 
 # The hosts reach no mirror, so they get this machine's OpenSSH, with the libraries that they lack.
 install_ssh() {
@@ -14,6 +14,8 @@ open_vault() {
   local site
   host_new vault
   install_ssh vault
+  dpkg-deb --fsys-tarfile "$root/deploy/target/countersign.deb" | tar -xO ./usr/lib/countersign/bin/countersign-store |
+    on vault 'install /dev/stdin /usr/local/bin/countersign-store'
   on vault 'mkdir -p /etc/ssh && useradd --system sshd && ssh-keygen -q -t ed25519 -N "" -f /etc/ssh/key'
   on vault 'cat >/etc/systemd/system/sshd.service && systemctl --quiet enable --now sshd' <<'END'
 [Service]
@@ -27,10 +29,11 @@ END
     admit "$site"
   done
 }
-# admit SITE: does what ssh-keygen and ssh-copy-id do for its operator.
+# admit SITE: its operator makes a key, and the store's owner admits that with the guide's options.
 admit() {
   install_ssh "$1"
   on "countersign@$1" 'mkdir -m 700 .ssh && ssh-keygen -q -t ed25519 -N "" -f .ssh/id_ed25519 && cat .ssh/id_ed25519.pub' |
+    sed "s/^/$(grep -o -m 1 'restrict,command="[^"]*"' "$guides/back-up-and-restore.md") /" |
     on "$1@vault" 'mkdir -p .ssh && cat >.ssh/authorized_keys'
   echo "vault.example.org $(on vault 'cat /etc/ssh/key.pub')" | on "countersign@$1" 'cat >.ssh/known_hosts'
 }
@@ -38,12 +41,11 @@ admit() {
 # Prints the parties whose backups status does not call current.
 lagging() { status | jq -r '[.copies[] | select(.state != "current").party] | "[" + join(" ") + "]"'; }
 lagging_are() { [ "$(lagging)" = "[$*]" ] || ! sleep 3; }
-has_one_file() { [ "$(on "$1@vault" ls | grep -cE "^$1-[0-9a-f]{8}-.*backup$")" -eq 1 ]; }
-await_renewed() {
-  local site
-  until_true 200 lagging_are
-  for site in fra ams par; do until_true 60 has_one_file "$site"; done
-}
+await_renewed() { until_true 200 lagging_are; }
+# stored_at SITE: prints the hash and name of each file in its account.
+stored_at() { on "$1@vault" 'sha256sum -- *.backup'; }
+# still_stored SITE FILE: the account has all that stored_at wrote to the file.
+still_stored() { on "$1@vault" 'sha256sum --quiet --check' <"$2"; }
 
 start_renewal() {
   change 'countersign backup --all'
@@ -53,6 +55,8 @@ start_renewal() {
   stage "every site renews its backups"
 }
 
+# A check whose sites have tokens replaces this.
+restore_options() { :; }
 lose_and_restore() {
   local site person
   for site; do host_destroy "$site"; done
@@ -63,16 +67,15 @@ lose_and_restore() {
     new_site "$site"
     admit "$site"
     send ada team.welcome "$site"
-    follow 'tar -x' "$site"
-    begin 'backup restore fetched' "$site"
-    finish 'backup restore fetched' "$site" 4
+    begin 'backup restore --via' "$site" "$(restore_options "$site")"
+    finish 'backup restore --via' "$site" 4
     send "$site" restore.request ben cy
     follow 'backup release'
     for person in ben cy; do
       send "$person" "$person.piece" "$site"
       on "user@$person" "rm $person.piece"
     done
-    begin --piece "$site"
+    begin --piece "$site" "$(restore_options "$site")"
     finish --piece "$site" 4
     values[TICKETS]+=" $(await --piece "$site" 'backup restore confirm \K.*')"
   done
@@ -83,7 +86,6 @@ lose_and_restore() {
 confirm_restore() {
   change 'restore confirm'
   ! has_line upgrade-records "$(output 'restore confirm' ada)" || fail "the new shares leave the lost disk useful"
-  follow '&& rm' "$@"
   await_renewed
 }
 

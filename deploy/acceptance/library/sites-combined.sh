@@ -46,6 +46,7 @@ hold_ceremony_with_tokens() {
   stage "three devices have had tokens from birth"
 }
 
+tokens_work() { [ "$(status | jq '[.deviceTokens[] | select(.state == "works")] | length')" = 3 ] || ! sleep 3; }
 has_finding() { status | has_line "\"$1\""; }
 set_up_backups() {
   until_true 90 has_finding token-without-backup

@@ -24,18 +24,13 @@ host_of() {
     if .role == "requester" then "ada" elif .role | endswith("card") then .name else .host | split(".")[0] end' "$work/parties.json"
 }
 
-# fetch_backup HOST NODE: the operator saves the node's newest file from the store as fetched.backup.
-fetch_backup() {
-  on "user@$1" "sudo -u countersign ssh $1@vault.example.org 'cat \$(ls -t | grep -E -m 1 \"^$2-[0-9a-f]{8}-.*backup$\")' >fetched.backup" </dev/null
-}
-
-# type_step HOST COMMAND PARTY
+# type_step HOST COMMAND
 type_step() {
   local command=$2 word file status=0
   command=${command//CARD/$1.card} command=${command//CONNECTION/team.connection}
   [[ $command != *PINFILE* ]] || command=${command//URI/$(token_uri "$1")} command=${command//PINFILE/token.pin}
-  [[ $command != *'restore FILE'* ]] || { fetch_backup "$1" "$3" && command=${command/FILE/fetched.backup}; }
-  [[ $command != *TICKET* ]] || command=${command/TICKET/$(<"$work/tickets")}
+  [[ $command != *TICKET* ]] || { command=$(sed -E "s/( TICKETS?)+/ $(xargs <"$work/tickets")/" <<<"$command") && rm "$work/tickets"; }
+  [[ $command != *'backup restore'*--via* ]] || command+=${restore_before:+ --before $restore_before}
   command=${command/--via COMMAND/--via \'ssh $1@vault.example.org\'} command=${command/--custodians NAMES/--custodians ben,cy,dee}
   [[ $command != *WORDS* ]] || command=${command//WORDS/\"$(cat "$work/words")\"}
   for file in "$work"/carried/*; do
@@ -45,43 +40,54 @@ type_step() {
   echo "$command" >>"$work/steps"
   on "user@$1" 'touch .before'
   try_typed "$1" "$command" || status=$?
-  # Doctor exits with 1 while it finds more to do.
-  [[ $status =~ ^[04]$ || "$2 $status" == *"doctor 1" ]] || fail "exit $status: $(tail -n 15 "$typed_log")"
+  # Doctor and status fail while they find more to do.
+  [[ $status =~ ^[04]$ || "$2 $status" =~ (doctor\ 1|status\ [125])$ ]] || fail "exit $status: $(tail -n 15 "$typed_log")"
   word=$(grep -aoP '^(words)? *\K[a-z]{5}([ -][a-z]{5}){7,}$' "$typed_log" | tr - ' ' | xargs -n 1 | tail -n 16 | xargs || true)
   [[ $2 == *WORDS* ]] || [ -z "$word" ] || echo "$word" >"$work/words"
-  ! word=$(grep -aoP -m 1 'backup restore confirm \K\S+:.*' "$typed_log") || echo "$word" >"$work/tickets"
+  ! word=$(grep -aoP -m 1 'backup restore confirm \K(\S+:\S+ ?)+' "$typed_log") || echo "$word" >>"$work/tickets"
+  # An unchanged welcome file is not written again.
+  [[ $2 != *'node welcome'* ]] || on "user@$1" 'touch -c team.welcome'
   for file in $(on "user@$1" "find . -maxdepth 1 -type f -newer .before ! -name '*.card' -printf '%P\n'"); do
     on "user@$1" "cat $file && rm -f $1.piece" >"$work/carried/$file"
+  done
+}
+
+# type_steps HOST STEP...: a step that names no machine is typed at this host.
+type_steps() {
+  local step party
+  rm -rf "$work/carried" && mkdir "$work/carried"
+  for step in "${@:2}"; do
+    [ -n "$(jq -r .shell <<<"$step")" ] || { say "  by hand: $(jq -r .action <<<"$step")" && continue; }
+    party=$(jq -r '.on // ""' <<<"$step")
+    type_step "$(if [ -n "$party" ]; then host_of "$party"; else echo "$1"; fi)" "$(jq -r .shell <<<"$step")"
   done
 }
 
 # type_cure FINDING CONDITIONS: types the steps whose condition matches, or those without one if none does.
 # Where the cure depends on a backup, it is used, unless without_backup is set.
 type_cure() {
-  local step steps party
+  local steps party
   say "$(jq -r '"\(.by): \(.subject): \(.text)"' <<<"$1")"
-  rm -rf "$work/carried" && mkdir "$work/carried"
   # shellcheck disable=SC2016 # For jq.
   local choice='def on_backup: "as current$|a copy of it exists$"; def on_none: "no file of it is left$|no copy of it exists$";
     .cure | map(select(.condition | test(if $without == "" then on_none else on_backup end) | not)) |
     (map(select(.condition | test($holds))) | select(length > 0)) // map(select(.condition | . == "" or (test("^(an administrator|that backup)")))) | .[]'
   mapfile -t steps < <(jq -c --arg holds "$2" --arg without "${without_backup:-}" "$choice" <<<"$1")
   [ ${#steps[@]} -gt 0 ] || fail "the finding has no cure: $1"
-  for step in "${steps[@]}"; do
-    [ -n "$(jq -r .shell <<<"$step")" ] || { say "  by hand: $(jq -r .action <<<"$step")" && continue; }
-    party=$(jq -r '.on // ""' <<<"$step")
-    type_step "$(if [ -n "$party" ]; then host_of "$party"; else jq -r .host <<<"$1"; fi)" "$(jq -r .shell <<<"$step")" "$party"
-  done
+  type_steps "$(jq -r .host <<<"$1")" "${steps[@]}"
   for party in ada ben cy dee eve; do on "user@$party" "[ ! -e $party-new.card ] || mv $party-new.card $party.card"; done
 }
 
+# Reads findings. Nodes need a moment to meet again, so one that may be their silence is given time.
+may_end_by_itself() {
+  jq -es 'any(.state == "unknown" or .cure[0].condition == "this lasts" or
+    (.cause | test("down|unheard|disarm|no-answer|differs|reshar|outside|starting|store-failing|without-backup")))' >/dev/null
+}
 # cure_the_rest HOST CONDITIONS: until neither status nor that host's doctor finds anything.
-# Nodes need a moment to meet again, so a finding that may be their silence is given time to end by itself.
 cure_the_rest() {
   local found since=$SECONDS cures=0
   while found=$(ring_findings) && { [ -n "$found" ] || found=$(host_findings "$1"); } && [ -n "$found" ]; do
-    if [ $((SECONDS - since)) -lt 120 ] && jq -es 'any(.state == "unknown" or .cure[0].condition == "this lasts" or
-      (.cause | test("down|unheard|disarm|no-answer|differs|reshar|outside|starting")))' <<<"$found" >/dev/null; then
+    if [ $((SECONDS - since)) -lt 120 ] && may_end_by_itself <<<"$found"; then
       sleep 2
     else
       [ $((cures += 1)) -le 6 ] || fail "the cures do not end: $found"

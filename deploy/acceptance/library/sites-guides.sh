@@ -92,7 +92,7 @@ back_up_and_restore() {
   open_vault
   start_renewal
   lose_and_restore fra
-  confirm_restore fra
+  confirm_restore
   check_restore
 }
 

@@ -55,7 +55,6 @@ try_stolen_copy() {
   stage "a copy of par's directory opens nothing, and does not join"
 }
 
-tokens_work() { [ "$(status | jq '[.deviceTokens[] | select(.state == "works")] | length')" = 3 ] || ! sleep 3; }
 move_to_spare_token() {
   new_token par spare
   follow 'node protect'
@@ -80,14 +79,11 @@ wipe_two_tokens() {
   follow --init-token fra ams
   for site in fra ams; do begin doctor $site; done
   for site in fra ams; do finish doctor $site 1; done
-  values[FINGERPRINT]=$(await doctor fra '--fingerprint \K[0-9a-f]{64}')
   await_up par
   stage "two tokens are wiped"
 }
 restore_onto_new_tokens() {
   local site person
-  follow '[fra ams] sudo systemctl stop'
-  follow 'tar -x'
   values[TICKETS]=''
   for site in fra ams; do begin --replace $site; done
   for site in fra ams; do
@@ -109,7 +105,6 @@ restore_onto_new_tokens() {
 confirm_and_sign() {
   await_up fra ams par
   change 'restore confirm'
-  follow 'rm -r fetched'
   until_true 120 tokens_work
   await_renewed
   search_disk ams

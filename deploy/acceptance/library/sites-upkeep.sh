@@ -6,7 +6,10 @@ refreshes_a_year=4
 new_site() {
   host_new "$1" template
   followed["$(index_of 'apt install') $1"]=copied
+  install_softhsm "$1"
+  new_token "$1" "$1"
 }
+restore_options() { echo "--token $(token_uri "$1") --token-pin-file token.pin"; }
 
 epochs() { status | jq -c '[.keys[].epoch]'; }
 are_later() { epochs | jq -e --argjson before "$1" '[., $before] | transpose | all(.[0] > .[1])' >/dev/null || ! sleep 3; }
@@ -27,15 +30,17 @@ refresh_all() {
   stage "all keys are refreshed, from the epochs $before"
 }
 
-# The store refuses ams during a refresh. Once it is mended, nobody types a command.
+# The account of ams is full during a refresh. Once it has room, nobody types a command.
 refresh_while_the_store_fails() {
-  on ams@vault 'chmod a-w .'
+  await_renewed
+  stored_at ams >"$work/stored"
+  on ams@vault 'sed -i "s/ serve/& --files 1/" .ssh/authorized_keys'
   refresh_all ada
   until_true 200 lagging_are ams
-  status | has_line '"backup-due"' || fail "status has no finding for the backup of ams"
-  on ams '! countersign doctor >found && grep -q "backup renewal.*Permission denied" found' || fail "doctor at ams: $(on ams 'cat found')"
-  has_one_file ams || fail "the former file of ams is gone"
-  on ams@vault 'chmod u+w .'
+  until_true 120 has_finding backup-store-failing
+  on ams '! countersign doctor >found && grep -q "no room" found' || fail "doctor at ams: $(on ams 'cat found')"
+  still_stored ams "$work/stored" || fail "a former file of ams is gone"
+  on ams@vault 'sed -i "s/ --files 1//" .ssh/authorized_keys'
   await_renewed
   stage "status and doctor report a failing store, and the renewal recovers by itself"
 }
