@@ -52,10 +52,28 @@ final class Parties {
           case COORDINATOR -> serving(name).or(() -> signs.of(name));
           case AGENTS -> approversNode(name);
           case MESSAGE_SERVER -> byItsDevice(name).or(() -> signs.of(name));
-          case HEARTBEAT, SATELLITE, SERVICE -> signs.of(name);
+          case HEARTBEAT -> signs.of(name).map(this::withItsSite);
+          case SATELLITE, SERVICE -> signs.of(name);
           case REQUESTER -> Optional.of(unasked(name));
         };
     return found.orElseGet(() -> unreported(name));
+  }
+
+  /**
+   * Counts a source as down if its site's device is down and any device misses it. A device that
+   * has just started misses nobody yet.
+   */
+  private Sign withItsSite(Sign source) {
+    boolean siteIsSilent =
+        source.is(Sign.UNHEARD)
+            && RingSites.names(ring).stream()
+                .filter(
+                    site -> RingSites.source(ring, site).filter(source.name()::equals).isPresent())
+                .flatMap(site -> device(site).stream())
+                .anyMatch(device -> device.is(Sign.DOWN));
+    return siteIsSilent
+        ? new Sign(source.name(), Sign.DOWN, source.millis(), source.detail())
+        : source;
   }
 
   private Optional<Sign> approversNode(String name) {

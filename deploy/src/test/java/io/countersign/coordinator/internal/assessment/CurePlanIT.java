@@ -321,6 +321,25 @@ class CurePlanIT {
   }
 
   @Test
+  void aLostHostIsRestoredFromItsStoreBeforeEveryDeviceMissesItsBeats() {
+    approveBackups("bo", "cy", "dee");
+    renew();
+    reports
+        .state("down", "ams")
+        .signs(
+            ring.parties().stream()
+                .map(Ring.Party::name)
+                .map(
+                    name ->
+                        new Sign(name, name.equals("ams-pulse") ? Sign.UNHEARD : Sign.UP, 0, ""))
+                .toList());
+
+    assertThat(commands(assess()))
+        .contains("backup restore ams ams-pulse --via COMMAND --token")
+        .noneMatch(line -> line.contains("--replace"));
+  }
+
+  @Test
   void firstBackupsRenewAndCoverTheCoordinator() {
     assertThat(commands(assess()))
         .contains("backup seal --follow --via COMMAND")
