@@ -398,6 +398,16 @@ public final class Ring {
     return view().past.formerAcmeKeys().contains(key);
   }
 
+  /**
+   * Returns an agent's current or replaced card of this serial. A ring that was decoded from a
+   * {@link RingState} knows only the cards from that state on.
+   */
+  public Optional<Agent> card(String name, String serial) {
+    return Stream.concat(agent(name).stream(), view().past.formerCards().stream())
+        .filter(card -> card.name().equals(name) && card.serial().equals(serial))
+        .findFirst();
+  }
+
   public Collection<Party> parties() {
     return List.copyOf(peers.byName().values());
   }

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  * @param formerEpochs the keys as they were when each epoch ended, oldest first
  * @param formerAcmeKeys the keys with the limit {@code acme} in an earlier record. {@link
  *     RingState} omits them, because its bytes are pinned.
+ * @param formerCards the cards that a later record replaced; also omitted from {@link RingState}
  */
 record RingPast(
     List<Ring.Party> formerParties,
@@ -39,7 +40,8 @@ record RingPast(
     Map<BigInteger, Long> keysReshared,
     Map<BigInteger, Integer> offsetsFrom,
     List<Ring.KeySet> formerEpochs,
-    Set<String> formerAcmeKeys) {
+    Set<String> formerAcmeKeys,
+    List<Ring.Agent> formerCards) {
 
   /** Returns the past up to and including a record. */
   static RingPast of(Optional<RingView> before, RingView now) {
@@ -74,7 +76,8 @@ record RingPast(
             before.map(last -> last.past.keysReshared()).orElse(Map.of()),
             before.map(last -> last.past.offsetsFrom()).orElse(Map.of()),
             before.map(last -> last.past.formerEpochs()).orElse(List.of()),
-            before.map(RingPast::acmeKeys).orElse(Set.of()));
+            before.map(RingPast::acmeKeys).orElse(Set.of()),
+            before.map(last -> formerCards(last, now)).orElse(List.of()));
     for (Ring.KeySet was : before.map(last -> last.keys.values()).orElse(List.of())) {
       Ring.KeySet is = now.keys.getOrDefault(was.name(), was);
       if (KeyEpochs.isLater(was, is)) {
@@ -103,7 +106,26 @@ record RingPast(
     }
     List<Ring.KeySet> ended = Stream.concat(formerEpochs.stream(), Stream.of(epoch)).toList();
     return new RingPast(
-        formerParties, keyOwners, setApart, keysAdded, reshared, offsets, ended, formerAcmeKeys);
+        formerParties,
+        keyOwners,
+        setApart,
+        keysAdded,
+        reshared,
+        offsets,
+        ended,
+        formerAcmeKeys,
+        formerCards);
+  }
+
+  private static List<Ring.Agent> formerCards(RingView last, RingView now) {
+    List<Ring.Agent> cards = last.past.formerCards();
+    for (String name : now.changed) {
+      Ring.Agent was = last.agents.get(name);
+      if (was != null && !was.serial().equals(now.agents.getOrDefault(name, was).serial())) {
+        cards = Stream.concat(cards.stream(), Stream.of(was)).toList();
+      }
+    }
+    return cards;
   }
 
   private static Set<String> acmeKeys(RingView view) {

@@ -171,7 +171,8 @@ public final class RingState {
         Lazy.map(() -> rekeyed(past.get().keysReshared(), RingState::modulus)),
         head.offsetsFrom() == null ? Map.of() : rekeyed(head.offsetsFrom(), RingState::modulus),
         Lazy.list(() -> past.get().formerEpochs().stream().map(FormerKey::keySet).toList()),
-        Set.of());
+        Set.of(),
+        List.of());
   }
 
   private static List<Octets> hashes(Head head) {

@@ -45,6 +45,11 @@ public final class TestPauses {
     return SignedPause.read(pause.sign(serial(person), people.signer(person)));
   }
 
+  /** Returns a pause that names the same card, without its signature. */
+  public static SignedPause forged(SignedPause real) {
+    return SignedPause.read(real.pause().sign(real.jws().keyId(), bytes -> new byte[256]));
+  }
+
   public String resume(String person, SignedPause pause) {
     return resume(person, pause, List.of(), List.of());
   }

@@ -98,9 +98,24 @@ public final class PauseBook {
         .toList();
   }
 
+  /** Stops enforcing the pauses that no card signed, which release 0.6.0 adopted from devices. */
+  PauseBook withoutForged(Ring ring) {
+    Map<String, Entry> next = new LinkedHashMap<>(entries);
+    next.replaceAll(
+        (id, one) ->
+            one.status() == Status.IN_FORCE && !one.signed().isAuthentic(ring)
+                ? one.as(Status.REPORTED, List.of())
+                : one);
+    return new PauseBook(next, read);
+  }
+
   PauseBook apply(PauseEvent event) {
     if (event instanceof PauseEvent.Paused paused) {
-      return with(List.of(paused.pause()), one -> one.as(Status.IN_FORCE, List.of()));
+      // The text replaces that of a forged pause with the same id.
+      SignedPause signed = SignedPause.read(paused.pause());
+      return with(
+          List.of(paused.pause()),
+          one -> new Entry(signed, Status.IN_FORCE, one.resumes(), Set.of()));
     }
     if (event instanceof PauseEvent.Consented consented) {
       return with(consented.pauses(), one -> one.with(consented.resume()));

@@ -6,6 +6,7 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.pause.PauseMessage;
 import io.countersign.protocol.internal.pause.PauseReceipt;
+import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.pause.Resumers;
 import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.time.NodeClock;
@@ -18,13 +19,16 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -42,6 +46,9 @@ public final class PauseRelay {
 
   private static final int PER_ROUND = 4;
 
+  /** The most forged pauses shown for one device. Release 0.6.0 enforces them until they end. */
+  private static final int FORGED_SHOWN = Resume.MAX_PAUSES;
+
   private final Ring ring;
   private final Clock clock;
   private final BiConsumer<String, DeviceProtocol> send;
@@ -56,6 +63,13 @@ public final class PauseRelay {
     final Map<String, String> held = new HashMap<>();
     final Map<String, String> ended = new HashMap<>();
     final Map<String, Duration> due = new HashMap<>();
+
+    /** The listed pauses that people see: all authentic ones, and some forged ones. */
+    List<SignedPause> shown = List.of();
+
+    /** The pauses that a full list left out, whose receipts are asked for again. */
+    final Set<String> unlisted = new HashSet<>();
+
     Duration nextQuestion = Duration.ZERO;
     long sequence = -1;
     boolean asked;
@@ -93,13 +107,13 @@ public final class PauseRelay {
    * @param store receives the pauses that devices have and the journal lacks
    */
   synchronized void publish(PauseBook stored, Consumer<SignedPause> store) {
-    book = stored;
+    book = stored.withoutForged(ring());
     adopt = store;
     devices()
         .forEach(
             (name, peer) -> {
               peer.due.clear();
-              forward(name, peer);
+              forward(name, peer, PER_ROUND);
             });
   }
 
@@ -128,7 +142,7 @@ public final class PauseRelay {
       peer.nextQuestion = now.plus(ASK_EVERY);
       send.accept(from, DeviceProtocol.enclose(new PauseMessage.AskPauses()));
     }
-    forward(from, peer);
+    forward(from, peer, PER_ROUND);
   }
 
   private synchronized void onReply(String from, PauseMessage reply) {
@@ -139,7 +153,7 @@ public final class PauseRelay {
       } else if (peer != null && peer.asked && reply instanceof PauseMessage.Pauses list) {
         peer.asked = false;
         onList(peer, list);
-        forward(from, peer);
+        forward(from, peer, PER_ROUND);
       }
     } catch (EvidenceException e) {
       LoggerFactory.getLogger(PauseRelay.class)
@@ -154,10 +168,13 @@ public final class PauseRelay {
         || book.entries().stream().noneMatch(one -> one.id().equals(id))) {
       return;
     }
+    peer.unlisted.remove(id);
     if (receipt.ended()) {
       peer.listed.remove(id);
       peer.held.remove(id);
-      peer.ended.put(id, text);
+      if (peer.ended.put(id, text) == null) {
+        forward(from, peer, 1); // Many ends then follow each other without waiting for a round.
+      }
     } else if (peer.held.put(id, text) == null) {
       // Another device may have waited for this voucher.
       Duration soon = NodeClock.monotonic(clock).plus(RESEND);
@@ -173,12 +190,21 @@ public final class PauseRelay {
     pauses.stream().map(SignedPause::id).filter(id -> !peer.has(id)).forEach(peer.due::remove);
     peer.listed.clear();
     pauses.forEach(pause -> peer.listed.put(pause.id(), pause));
-    peer.held.keySet().retainAll(peer.listed.keySet());
+    if (pauses.size() < PauseMessage.Pauses.MAX_LISTED) {
+      peer.held.keySet().retainAll(peer.listed.keySet());
+    }
+    peer.unlisted.addAll(peer.held.keySet());
+    peer.unlisted.removeAll(peer.listed.keySet());
     peer.ended.keySet().removeAll(peer.listed.keySet());
     if (list.ended() < peer.ended.size()) {
       peer.ended.clear();
     }
-    pauses.stream()
+    List<SignedPause> authentic = new ArrayList<>();
+    List<SignedPause> forged = new ArrayList<>();
+    pauses.forEach(pause -> (pause.isAuthentic(ring) ? authentic : forged).add(pause));
+    forged.sort(Comparator.comparing(pause -> !pause.hasTarget(ring)));
+    peer.shown = Stream.concat(authentic.stream(), forged.stream().limit(FORGED_SHOWN)).toList();
+    authentic.stream()
         .filter(pause -> book.entry(pause).status() == PauseBook.Status.REPORTED)
         .filter(
             pause ->
@@ -190,7 +216,7 @@ public final class PauseRelay {
    * Sends a device a few of the pauses and ends that it has not confirmed: first the newest unsent
    * ones, then those that have been due longest.
    */
-  private void forward(String device, Peer peer) {
+  private void forward(String device, Peer peer, int most) {
     Duration now = NodeClock.monotonic(clock);
     List<PauseBook.Entry> entries = new ArrayList<>(book.entries());
     Collections.reverse(entries);
@@ -198,12 +224,14 @@ public final class PauseRelay {
         one ->
             one.status() == PauseBook.Status.REPORTED
                 || peer.ended.containsKey(one.id())
-                || (!one.isResumed() && peer.held.containsKey(one.id()))
+                || (!one.isResumed()
+                    && peer.held.containsKey(one.id())
+                    && !peer.unlisted.contains(one.id()))
                 || peer.due.getOrDefault(one.id(), now).compareTo(now) > 0);
     entries.sort(
         Comparator.comparing((PauseBook.Entry one) -> peer.due.containsKey(one.id()))
             .thenComparing(one -> peer.due.getOrDefault(one.id(), now)));
-    for (PauseBook.Entry entry : entries.subList(0, Math.min(PER_ROUND, entries.size()))) {
+    for (PauseBook.Entry entry : entries.subList(0, Math.min(most, entries.size()))) {
       Optional<PauseMessage> message =
           entry.isResumed()
               ? end(entry).or(() -> askReceipt(entry, peer))
@@ -237,12 +265,7 @@ public final class PauseRelay {
   }
 
   private boolean verifies(SignedPause pause) {
-    try {
-      SignedPause unused = SignedPause.verified(pause.text(), ring(), now());
-      return true;
-    } catch (EvidenceException e) {
-      return false;
-    }
+    return pause.verifies(ring(), now());
   }
 
   /** Returns the unrevoked devices by name. */
@@ -259,11 +282,7 @@ public final class PauseRelay {
     Map<String, PauseBook.Entry> all = new LinkedHashMap<>();
     book.entries().forEach(entry -> all.put(entry.id(), entry));
     for (Peer peer : devices().values()) {
-      peer.listed.values().stream()
-          .filter(pause -> !all.containsKey(pause.id()))
-          .limit(PER_ROUND)
-          .toList()
-          .forEach(pause -> all.put(pause.id(), PauseBook.Entry.reported(pause)));
+      peer.shown.forEach(pause -> all.putIfAbsent(pause.id(), PauseBook.Entry.reported(pause)));
     }
     return all;
   }

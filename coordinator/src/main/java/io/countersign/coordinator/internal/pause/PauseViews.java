@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Builds the API's {@link PauseView}s. It combines each stored pause with the devices' receipts, to
@@ -20,6 +21,11 @@ import java.util.Set;
  */
 record PauseViews(PauseRelay relay) {
   private static final int RESUMED_SHOWN = 16;
+
+  /**
+   * Every resumed pause is shown this long, because the command waits for all of their receipts.
+   */
+  private static final int JUST_RESUMED_SECONDS = 600;
 
   /**
    * The most waiting requests in one listing, so that many pauses cannot make it too large to
@@ -41,13 +47,23 @@ record PauseViews(PauseRelay relay) {
         entries.stream()
             .filter(one -> one.isResumed() && relay.holders(one.id()).isEmpty())
             .toList();
-    entries.removeAll(Set.copyOf(over.subList(0, Math.max(0, over.size() - RESUMED_SHOWN))));
+    entries.removeAll(
+        over.stream()
+            .limit(Math.max(0, over.size() - RESUMED_SHOWN))
+            .filter(one -> !isJustResumed(one))
+            .collect(Collectors.toSet()));
     int most =
         Math.min(Resume.MAX_REQUESTS, WAITING_SHOWN / Math.max(1, relay.book().inForce().size()));
     return entries.stream()
         .map(entry -> view(entry, caller, most))
         .sorted(Comparator.comparingLong(PauseView::issued))
         .toList();
+  }
+
+  private boolean isJustResumed(PauseBook.Entry entry) {
+    long now = relay.now().getEpochSecond();
+    return entry.resumes().stream()
+        .anyMatch(text -> Math.abs(now - Resume.read(text).issued()) <= JUST_RESUMED_SECONDS);
   }
 
   PauseView of(String pause) {

@@ -7,6 +7,7 @@ import io.countersign.coordinator.FakeDevice;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.internal.pause.PauseMessage;
+import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.testing.TestPauses;
 import io.countersign.protocol.testing.TestPeople;
@@ -20,6 +21,7 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -196,6 +198,76 @@ class PauseRelayTest {
     assertThat(settle().receipts()).hasSize(3);
     resume("cy");
     assertThat(settle().state()).isEqualTo(PauseView.RESUMED);
+  }
+
+  private void plant(SignedPause one, String... at) {
+    for (String name : at) {
+      devices.get(name).answer(DeviceProtocol.enclose(new PauseMessage.Hold(one.text(), "")));
+    }
+  }
+
+  @Test
+  void aForgedPauseIsEnforcedNeitherFromTheJournalNorFromDevices() {
+    settle("device-1", "device-2");
+    SignedPause real = pauses.ofKey("ada");
+    store(List.of(new PauseEvent.Paused(TestPauses.forged(real).text())));
+    plant(TestPauses.forged(pauses.ofKey("bo")), "device-1", "device-2");
+    settle();
+
+    assertThat(relay.book().inForce()).extracting(SignedPause::text).containsExactly(pause.text());
+    store(new PauseDecisions(relay).pause("ada", real.text()));
+    assertThat(relay.book().inForce()).extracting(SignedPause::text).contains(real.text());
+  }
+
+  @Test
+  void forgedPausesHideNoRealOneThatADeviceLists() {
+    settle("device-1");
+    List<SignedPause> real = IntStream.range(0, 6).mapToObj(i -> pauses.ofKey("cy")).toList();
+    real.forEach(one -> plant(one, "device-1"));
+    IntStream.range(0, 80).forEach(i -> plant(TestPauses.forged(pauses.ofKey("ada")), "device-1"));
+    people.take(ring, RingChange.of(ring).revoke("cy"));
+    settle();
+
+    assertThat(relay.entries().keySet()).containsAll(real.stream().map(SignedPause::id).toList());
+  }
+
+  @Test
+  void aFullListOutdatesNoReceipt() {
+    settle("device-1");
+    FakeDevice device = devices.remove("device-1");
+    settle();
+    relay.take("device-1", device.state(0));
+    List<String> full =
+        Collections.nCopies(
+            PauseMessage.Pauses.MAX_LISTED, TestPauses.forged(pauses.ofKey("ada")).text());
+    relay.take("device-1", DeviceProtocol.enclose(new PauseMessage.Pauses(full, 0)));
+
+    assertThat(relay.receipts(pause.id(), false)).containsKey("device-1");
+    assertThat(sent).contains(new PauseMessage.Hold(pause.text(), ""));
+  }
+
+  @Test
+  void oneRoundEndsManyPausesAndShowsEachEnd() {
+    settle("device-1");
+    IntStream.range(0, 40).forEach(i -> plant(TestPauses.forged(pauses.ofKey("ada")), "device-1"));
+    settle();
+    List<String> ids = List.copyOf(relay.entries().keySet());
+    for (String name : List.of("ada", "bo")) {
+      String text =
+          Resume.of(ring, name, ids, List.of(), List.of(), Instant.now())
+              .sign(ring.agent(name).orElseThrow().serial(), people.signer(name));
+      PauseBook book = relay.book();
+      for (PauseEvent event : new PauseDecisions(relay).resume(name, text)) {
+        book = book.apply(event);
+      }
+      publish(book);
+    }
+    settle();
+
+    assertThat(new PauseViews(relay).all(Optional.empty()))
+        .extracting(PauseView::state)
+        .hasSize(41)
+        .containsOnly(PauseView.RESUMED);
   }
 
   @Test

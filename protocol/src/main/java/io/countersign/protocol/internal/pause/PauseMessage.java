@@ -11,7 +11,7 @@ public sealed interface PauseMessage {
    * Gives a device a pause. The reply is a {@link Receipt} or {@link Rejected}.
    *
    * @param voucher another device's receipt, for a pause that no longer verifies because people
-   *     have changed; or empty
+   *     have changed; or empty. It never replaces the card's signature.
    */
   record Hold(String pause, String voucher) implements PauseMessage {}
 
@@ -44,7 +44,7 @@ public sealed interface PauseMessage {
   /**
    * Lists a device's pauses.
    *
-   * @param inForce the signed pauses, oldest first
+   * @param inForce the signed pauses; a full list may omit some
    * @param ended the number of ended pauses that the device remembers
    */
   record Pauses(List<String> inForce, int ended) implements PauseMessage {

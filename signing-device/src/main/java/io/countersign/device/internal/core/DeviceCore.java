@@ -155,7 +155,8 @@ public final class DeviceCore {
           .effect(new Effect.ApplyConfig(next));
     }
     if (input instanceof Input.Startup began) {
-      return Step.of(state).log(began.notice());
+      return new PauseMessages(ring, self, identity)
+          .withoutForged(Step.of(state).log(began.notice()));
     }
     if (input instanceof Input.Tick tick) {
       return tick(state, tick);

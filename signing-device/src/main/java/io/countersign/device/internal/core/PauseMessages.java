@@ -1,8 +1,10 @@
 package io.countersign.device.internal.core;
 
+import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.device.internal.ledger.Pauses;
 import io.countersign.device.internal.refusal.RefusalException;
+import io.countersign.protocol.evidence.AgentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -16,10 +18,15 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import io.countersign.protocol.wire.Refusal;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 
 /**
@@ -28,8 +35,26 @@ import java.util.function.UnaryOperator;
  * after its audit log entry is written (invariant I7).
  */
 record PauseMessages(Ring ring, Ring.Party self, UnaryOperator<Octets> identity) {
-  /** Caps the pauses taken on another device's receipt, since that device could invent cards. */
-  private static final int VOUCHED_MAX = 1_000;
+  /**
+   * Drops the pauses in force that no card signed, which release 0.6.0 stored on another device's
+   * receipt. They stay in the log, so this runs at each start.
+   */
+  Step withoutForged(Step step) {
+    AttemptLedger ledger = step.state().ledger();
+    Map<String, Pauses.Known> kept = new LinkedHashMap<>(ledger.pauses().known());
+    kept.values().removeIf(one -> !one.ended() && !one.signed().isAuthentic(ring));
+    int forged = ledger.pauses().known().size() - kept.size();
+    if (forged == 0) {
+      return step;
+    }
+    Pauses real = new Pauses(Collections.unmodifiableMap(kept), ledger.pauses().revocations());
+    return step.with(step.state().with(ledger.with(real)))
+        .effect(
+            new Effect.Note(
+                true,
+                "ignoring %d forged pauses in the log: find out which coordinator and device were stolen, and replace them"
+                    .formatted(forged)));
+  }
 
   /**
    * Returns the step with its reply.
@@ -54,7 +79,7 @@ record PauseMessages(Ring ring, Ring.Party self, UnaryOperator<Octets> identity)
       return confirm(ended ? step : end(step, pause, end.resumes(), now), from, pause);
     }
     if (message instanceof PauseMessage.AskPauses) {
-      List<String> texts = pauses.inForce().stream().map(SignedPause::text).toList();
+      List<String> texts = inTurns(pauses.inForce());
       return step.send(
           from,
           DeviceProtocol.enclose(
@@ -64,17 +89,30 @@ record PauseMessages(Ring ring, Ring.Party self, UnaryOperator<Octets> identity)
         Refusal.Code.BAD_REQUEST, "message:type", "a reply about pauses is not for a device");
   }
 
+  /** Returns each card's first pause, then each one's second, so that no card fills a list. */
+  private static List<String> inTurns(List<SignedPause> pauses) {
+    Map<String, Integer> counts = new HashMap<>();
+    Map<Integer, List<String>> turns = new TreeMap<>();
+    for (SignedPause pause : pauses) {
+      int turn = counts.merge(pause.jws().keyId(), 1, Integer::sum);
+      turns.computeIfAbsent(turn, first -> new ArrayList<>()).add(pause.text());
+    }
+    return turns.values().stream().flatMap(List::stream).toList();
+  }
+
   private Step hold(Step step, SignedPause pause, String voucher, Instant now) {
-    List<SignedPause> inForce = step.state().ledger().pauses().inForce();
-    if (voucher.isEmpty() || inForce.size() >= VOUCHED_MAX) {
+    if (voucher.isEmpty() || ring.policy().kind(pause.pause().person()) != AgentKind.PERSON) {
       SignedPause unused = SignedPause.verified(pause.text(), ring, now);
     } else {
+      pause.requireAuthentic(ring);
       PauseReceipt receipt = PauseReceipt.verified(voucher, ring);
       if (receipt.ended() || !receipt.pause().equals(pause.id())) {
         throw new EvidenceException("pause:receipt", "does not confirm this pause");
       }
     }
-    pause.requireRoom(inForce);
+    pause.requireRoom(
+        step.state().ledger().pauses().inForce(),
+        pause.verifies(ring, now) ? SignedPause.MAX_PER_CARD : SignedPause.MAX_PER_FORMER_CARD);
     return step.act(new DeviceEvent.PauseNoted(pause, Optional.empty(), 0));
   }
 

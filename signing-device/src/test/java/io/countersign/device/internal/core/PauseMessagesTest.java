@@ -3,9 +3,10 @@ package io.countersign.device.internal.core;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.device.internal.ledger.AttemptLedger;
-import io.countersign.device.internal.ledger.Pauses;
+import io.countersign.device.DeviceLimits;
+import io.countersign.device.internal.ledger.DeviceEvent;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.pause.PauseMessage;
 import io.countersign.protocol.internal.pause.SignedPause;
@@ -13,48 +14,132 @@ import io.countersign.protocol.testing.TestPauses;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the limit on the pauses that a device takes on another device's receipt. */
+/** Tests which pauses a device takes, keeps and lists when another device is dishonest. */
 class PauseMessagesTest {
   private static final TestRing MADE = TestRing.of(2, 3);
 
+  private final Instant now = Instant.now();
   private final Ring ring = MADE.ring().snapshot();
+  private final TestPeople people = new TestPeople(MADE);
+  private final TestPauses pauses = new TestPauses(people, ring, now);
+  private CoreState state = CoreState.EMPTY;
+
+  PauseMessagesTest() {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    people.upgrade(ring, 6);
+  }
 
   @Test
-  void aReceiptNoLongerSufficesOnceAThousandPausesAreInForce() {
-    new TestPeople(MADE).upgrade(ring, 6);
-    Pauses.Known earlier = new Pauses.Known(byInventedCard(0), false, Set.of(), 0, Set.of());
-    Map<String, Pauses.Known> known = new HashMap<>();
-    for (int i = 0; i < 999; i++) {
-      known.put("pause-" + i, earlier);
+  void aReceiptNeverReplacesTheCardsSignature() {
+    assertThatThrownBy(() -> hold(TestPauses.forged(pauses.ofKey("ada"))))
+        .hasMessageStartingWith("pause:signature");
+  }
+
+  @Test
+  void aReceiptPausesNoInventedKey() {
+    assertThatThrownBy(() -> hold(pauses.of("cy", true, Pause.KEY, "invented")))
+        .hasMessageStartingWith("pause:target");
+  }
+
+  @Test
+  void aReceiptLetsNoMachinePause() {
+    String name = MADE.ring().record().agents().get(0).name();
+    Pause pause =
+        new Pause(1, ring.genesis().hex(), name, true, Pause.RING, "", "", 1, "0".repeat(32));
+    String text = pause.sign(ring.agent(name).orElseThrow().serial(), MADE.cardSigner(name));
+
+    assertThatThrownBy(() -> hold(SignedPause.read(text))).hasMessageStartingWith("pause:right");
+  }
+
+  @Test
+  void aReplacedCardHasASmallQuotaOfItsOwn() {
+    List<SignedPause> former = Stream.generate(() -> pauses.ofKey("cy")).limit(5).toList();
+    replaceCard("cy");
+
+    former.subList(0, 4).forEach(this::hold);
+    assertThatThrownBy(() -> hold(former.get(4))).hasMessageStartingWith("quota:pauses");
+    hold(pauses.ofKey("cy"));
+    assertThat(listed()).hasSize(5);
+  }
+
+  @Test
+  void replayedPausesDoNotKeepTheirCardFromPausingMore() {
+    Stream.generate(() -> pauses.ofKey("ada")).limit(SignedPause.MAX_PER_CARD).forEach(this::hold);
+    SignedPause all = pauses.of("ada", true, Pause.RING, "");
+
+    hold(all);
+    assertThat(listed()).contains(all.text());
+  }
+
+  @Test
+  void manyPausesOfOneCardHideNoOtherCards() {
+    Stream.generate(() -> pauses.ofKey("cy"))
+        .limit(PauseMessage.Pauses.MAX_LISTED)
+        .forEach(this::store);
+    SignedPause last = pauses.ofKey("ada");
+
+    hold(last);
+    assertThat(listed()).contains(last.text());
+  }
+
+  @Test
+  void aStartDropsAThousandForgedPausesAndKeepsThoseOfFormerCards() {
+    String serial = ring.agent("ada").orElseThrow().serial();
+    for (int i = 0; i < 1000; i++) {
+      Pause pause =
+          new Pause(
+              1, ring.genesis().hex(), "ada", true, Pause.RING, "", "", 1, "%032x".formatted(i));
+      store(SignedPause.read(pause.sign(i < 32 ? serial : pause.nonce(), bytes -> new byte[256])));
     }
-    Step nearlyFull =
-        Step.of(CoreState.EMPTY.with(AttemptLedger.EMPTY.with(new Pauses(known, List.of()))));
+    List<SignedPause> real = Stream.of("ada", "bo", "cy").map(pauses::ofKey).toList();
+    real.forEach(this::store);
+    replaceCard("bo");
+    people.take(ring, RingChange.of(ring).revoke("cy"));
+    var started = new DeviceEvent.Started("", false, List.of(), List.of(), ring.hash());
 
-    Step full = holdOnReceipt(nearlyFull, byInventedCard(1));
+    Step step =
+        new DeviceCore(ring, self(), null, Octets::sha256, DeviceLimits.DEFAULT)
+            .step(state, new Input.Startup(started, now));
 
-    assertThat(full.state().ledger().pauses().inForce()).hasSize(1000);
-    assertThatThrownBy(() -> holdOnReceipt(full, byInventedCard(2)))
-        .hasMessageStartingWith("pause:right");
+    assertThat(step.state().ledger().pauses().inForce().size()).isEqualTo(real.size());
+    assertThat(step.state().ledger().pauses().inForce()).isEqualTo(real);
   }
 
-  private SignedPause byInventedCard(int number) {
-    String serial = "%032x".formatted(number);
-    Pause pause = new Pause(1, ring.genesis().hex(), "eve", true, Pause.RING, "", "", 1, serial);
-    return SignedPause.read(pause.sign(serial, bytes -> new byte[256]));
+  private void replaceCard(String person) {
+    people.take(
+        ring, people.add(RingChange.of(ring), person, List.of("device-1", "device-2", "device-3")));
   }
 
-  private Step holdOnReceipt(Step step, SignedPause pause) {
-    var hold =
-        new PauseMessage.Hold(
-            pause.text(), TestPauses.receipt(MADE, "device-2", pause.id(), false));
-    return new PauseMessages(ring, ring.party("device-1").orElseThrow(), Octets::sha256)
-        .answer(step, TestRing.COORDINATOR, hold, Instant.EPOCH);
+  /** Adds a pause unchecked, as the replay of a log does. */
+  private void store(SignedPause pause) {
+    state = Step.of(state).act(new DeviceEvent.PauseNoted(pause, Optional.empty(), 0)).state();
+  }
+
+  private void hold(SignedPause pause) {
+    String receipt = TestPauses.receipt(MADE, "device-2", pause.id(), false);
+    state = answer(new PauseMessage.Hold(pause.text(), receipt)).state();
+  }
+
+  private List<String> listed() {
+    var reply = (Effect.Send) answer(new PauseMessage.AskPauses()).effects().get(0);
+    return ((PauseMessage.Pauses)
+            DeviceProtocol.enclosed(reply.message(), PauseMessage.class).orElseThrow())
+        .inForce();
+  }
+
+  private Step answer(PauseMessage message) {
+    return new PauseMessages(ring, self(), Octets::sha256)
+        .answer(Step.of(state), TestRing.COORDINATOR, message, now);
+  }
+
+  private Ring.Party self() {
+    return ring.party("device-1").orElseThrow();
   }
 }
