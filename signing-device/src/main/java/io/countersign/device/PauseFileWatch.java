@@ -42,7 +42,7 @@ final class PauseFileWatch {
 
   private void confirm(Optional<String> text) {
     try {
-      file.logged().write(text);
+      file.confirm(text);
     } catch (IOException e) {
       LoggerFactory.getLogger(PauseFileWatch.class)
           .warn("{} cannot be written: {}", file.logged().path(), Causes.of(e));

@@ -67,4 +67,20 @@ class PauseFileWatchTest {
     Files.createDirectory(file().path());
     assertThat(file().read().orElseThrow()).contains("cannot be read");
   }
+
+  @Test
+  void confirmsInRunIfItCannotCreateAFileBesideThePause() throws IOException {
+    file().logged().write(Optional.of("an earlier pause"));
+    Files.createDirectory(directory.resolve("run"));
+    Files.createDirectories(directory.resolve("paused.logged.new/obstacle"));
+
+    file().write(Optional.of("theft"));
+    started().tick();
+    assertThat(file().logged().read()).contains("theft");
+
+    file().write(Optional.empty());
+    started().tick();
+    assertThat(file().logged().read()).isEmpty();
+    assertThat(kinds).containsExactly("node-paused-locally", "node-resumed-locally");
+  }
 }

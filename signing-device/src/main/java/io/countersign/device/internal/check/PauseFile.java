@@ -26,7 +26,25 @@ public record PauseFile(Path path) {
 
   /** Returns the file with the pause that the device has logged. */
   public PauseFile logged() {
-    return new PauseFile(path.resolveSibling(path.getFileName() + ".logged"));
+    return Files.exists(loggedIn("run").path) ? loggedIn("run") : loggedIn("");
+  }
+
+  /**
+   * Stores the confirmation beside the pause, where the command of 0.6.0 looks, or else in {@code
+   * run}. A systemd unit may delete files at the top of its directory, but not create them.
+   */
+  public void confirm(Optional<String> text) throws IOException {
+    loggedIn("run").write(Optional.empty());
+    try {
+      loggedIn("").write(text);
+    } catch (IOException keptApart) {
+      loggedIn("run").write(text);
+      loggedIn("").write(Optional.empty());
+    }
+  }
+
+  private PauseFile loggedIn(String folder) {
+    return new PauseFile(path.resolveSibling(folder).resolve(path.getFileName() + ".logged"));
   }
 
   /** Returns the text as one line, or empty without a pause. An unreadable file is a pause. */
