@@ -97,7 +97,7 @@ public final class FileLogStore implements LogStore {
   }
 
   /** Opens a directory read-only, without the lock, so its node may be running. Writes throw. */
-  static FileLogStore readOnly(Path folder) throws IOException {
+  public static FileLogStore readOnly(Path folder) throws IOException {
     requireFolder(folder);
     return new FileLogStore(folder, null);
   }

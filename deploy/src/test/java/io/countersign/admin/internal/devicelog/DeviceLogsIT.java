@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.devicelog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.lookup.DeviceAccount;
@@ -27,6 +28,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,8 +73,11 @@ class DeviceLogsIT {
   }
 
   private Summary read(DeviceLogs.Source source) throws Exception {
+    return compare(reader(source));
+  }
+
+  private Summary compare(DeviceLogs reader) throws Exception {
     rows.clear();
-    DeviceLogs reader = reader(source);
     return reader.compare(reader.scope("", "", since, until), Listener.SILENT, rows::add);
   }
 
@@ -378,8 +383,62 @@ class DeviceLogsIT {
     assertThat(DeviceAccount.from(card).of(TestRing.MAIN, hidden.request().digest()).requests())
         .containsOnlyKeys(hidden.id().hex());
     assertThat(DeviceAccount.from(card).of(TestRing.MAIN, other))
-        .isEqualTo(new DeviceAccount(Map.of(), List.of()));
+        .isEqualTo(
+            new DeviceAccount(
+                Map.of(),
+                List.of(),
+                List.of(new Trust(List.of("device-1", "device-2", "device-3"), 2))));
     assertThat(DeviceAccount.from(card).of("another", other).gaps()).isNotEmpty();
     assertThat(DeviceAccount.from(requester).of(TestRing.MAIN, other).gaps()).isNotEmpty();
+  }
+
+  @Test
+  void anAnswerNamesTheDevicesThatItTrusts() throws Exception {
+    sign("denied by device-1", "expired", 3);
+
+    assertThat(read(this::withoutThird).lines()).contains("trusts: device-1, device-2");
+    assertThat(read(logs::answer).lines())
+        .contains("trusts: any 2 of device-1, device-2, device-3")
+        .anyMatch(line -> line.startsWith("possibly signed: 1 "));
+  }
+
+  @Test
+  void aDistrustedDeviceProvesNothing() throws Exception {
+    sign("denied", "expired", 3);
+    Set<String> stolen = Set.of("device-1");
+
+    assertThat(compare(reader(this::withoutThird).distrusting(stolen)).complete()).isFalse();
+    assertThat(compare(reader(logs::answer).distrusting(stolen)).trusts())
+        .containsExactly(new Trust(List.of("device-2", "device-3"), 2));
+    assertThat(results()).containsExactly("denied unreported");
+    assertThatThrownBy(() -> reader(logs::answer).distrusting(Set.of("device1")))
+        .hasMessageContaining("not a device");
+  }
+
+  private Summary readFiles(int... devices) throws Exception {
+    List<Path> folders = new ArrayList<>();
+    for (int device : devices) {
+      folders.add(logs.tail(device).resolveSibling(""));
+    }
+    return compare(DeviceLogs.inFolders(logs.ring, Path.of("unread"), folders));
+  }
+
+  @Test
+  void theSitesOwnFilesNeedNoCoordinator() throws Exception {
+    sign("hidden", "", 3);
+    Path file = logs.tail(3);
+
+    assertThat(readFiles(2).complete()).isFalse();
+    assertThat(readFiles(2, 3).complete()).isTrue();
+    assertThat(results()).containsExactly("hidden logged");
+    Files.writeString(file, Files.readString(file).replace("release", "refused"));
+    assertThat(readFiles(2, 3).complete()).isFalse();
+  }
+
+  @Test
+  void filesAreIncompleteWithoutTheRecordsThatTheyName() throws Exception {
+    logs.log(2).commit(List.of(LogEntry.of("node-record-taken", Map.of("sequence", 1L))));
+
+    assertThat(readFiles(2, 3).reasons().toString()).contains("has a later record");
   }
 }

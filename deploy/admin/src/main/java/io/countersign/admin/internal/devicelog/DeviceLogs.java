@@ -6,8 +6,10 @@ import io.countersign.admin.internal.audit.RequestSearch;
 import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.coordinator.internal.history.HistoryPage;
 import io.countersign.coordinator.internal.history.HistoryQuery;
 import io.countersign.deploy.client.Inbox;
+import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
@@ -15,11 +17,13 @@ import io.countersign.protocol.internal.node.LogExcerpt;
 import io.countersign.protocol.internal.node.LogQuestion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -30,6 +34,8 @@ import java.util.function.Consumer;
  *
  * @param keys those whose requests the caller may see
  * @param requester the caller, if it sees only its own requests; otherwise empty
+ * @param distrusted the devices whose logs are not read, and which may have signed anything
+ * @param stored logs by device; if there are any, the coordinator is not asked
  */
 public record DeviceLogs(
     Ring ring,
@@ -38,7 +44,9 @@ public record DeviceLogs(
     RequestSearch.History history,
     List<String> keys,
     String requester,
-    Clock clock) {
+    Clock clock,
+    Set<String> distrusted,
+    Map<String, StoredLog> stored) {
   /** The history is read from this long before a period, because clocks differ. */
   private static final long HISTORY_MARGIN_SECONDS = 24 * 3600;
 
@@ -59,7 +67,65 @@ public record DeviceLogs(
    *
    * @param reasons why the answer is not complete
    */
-  public record Found(List<LoggedRequest> requests, boolean complete, List<String> reasons) {}
+  public record Found(
+      List<LoggedRequest> requests, boolean complete, List<String> reasons, List<Trust> trusts) {}
+
+  /** Reads every device's log through the coordinator. */
+  public DeviceLogs(
+      Ring ring,
+      Records records,
+      Source source,
+      RequestSearch.History history,
+      List<String> keys,
+      String requester,
+      Clock clock) {
+    this(ring, records, source, history, keys, requester, clock, Set.of(), Map.of());
+  }
+
+  public DeviceLogs distrusting(Set<String> devices) {
+    Trust.requireDevices(ring, devices);
+    return new DeviceLogs(ring, records, source, history, keys, requester, clock, devices, stored);
+  }
+
+  /**
+   * Returns the logs in some directories, for all keys.
+   *
+   * @param firstRecord the file of record 0, with the later ones beside it
+   */
+  public static DeviceLogs inFolders(Ring ring, Path firstRecord, List<Path> folders)
+      throws IOException {
+    Map<String, StoredLog> stored = new TreeMap<>();
+    for (Path folder : folders) {
+      StoredLog log = StoredLog.of(ring, folder);
+      if (stored.put(log.device(), log) != null) {
+        throw new AdminException(
+            AdminException.Reason.LOCAL,
+            "two directories hold the log of " + log.device() + ": give only the later copy");
+      }
+    }
+    return new DeviceLogs(
+        ring,
+        () -> texts(new RecordFiles(firstRecord), ring.sequence()),
+        question -> LogExcerpt.Signed.none("not asked"),
+        (query, limit, after) -> new HistoryPage(List.of(), ""),
+        ring.keys().stream().map(Ring.KeySet::name).toList(),
+        "",
+        Clock.systemUTC(),
+        Set.of(),
+        stored);
+  }
+
+  private static List<String> texts(RecordFiles files, long last) throws IOException {
+    List<String> texts = new ArrayList<>();
+    for (long sequence = 0; sequence <= last; sequence++) {
+      texts.add(files.text(sequence).orElseThrow());
+    }
+    return texts;
+  }
+
+  boolean isOffline() {
+    return !stored.isEmpty();
+  }
 
   public static DeviceLogs of(Approver person) {
     return of(person, Optional.empty());
@@ -102,7 +168,7 @@ public record DeviceLogs(
   public Found find(String key, List<String> digests) throws IOException, InterruptedException {
     Optional<String> denied = denial(key, "");
     if (denied.isPresent()) {
-      return new Found(List.of(), false, List.of(denied.get()));
+      return new Found(List.of(), false, List.of(denied.get()), List.of());
     }
     Scope scope =
         new Scope(
@@ -113,7 +179,7 @@ public record DeviceLogs(
       List<LoggedRequest> found = new ArrayList<>();
       merge.forEach(found::add);
       List<String> reasons = reading.reasons();
-      return new Found(found, reasons.isEmpty(), reasons);
+      return new Found(found, reasons.isEmpty(), reasons, reading.trusts());
     }
   }
 
@@ -155,18 +221,20 @@ public record DeviceLogs(
     Reading reading = new Reading(this, scope);
     try (Merge merge = new Merge(scope, clock.instant(), reading)) {
       reading.into(merge);
-      // The history comes second, so that it has all that was logged. An open request is listed
-      // by the time of its acceptance, which may be long before the period.
-      readHistory(scope, "state", "open", listener, merge);
-      readHistory(
-          scope,
-          "since",
-          Long.toString(Math.max(0, scope.since() - HISTORY_MARGIN_SECONDS)),
-          listener,
-          merge);
+      if (!isOffline()) {
+        // The history comes second, so that it has all that was logged. An open request is listed
+        // by the time of its acceptance, which may be long before the period.
+        readHistory(scope, "state", "open", listener, merge);
+        readHistory(
+            scope,
+            "since",
+            Long.toString(Math.max(0, scope.since() - HISTORY_MARGIN_SECONDS)),
+            listener,
+            merge);
+      }
       Map<LoggedRequest.Result, Long> counts = new TreeMap<>();
       merge.forEach(reader.andThen(one -> counts.merge(one.result(), 1L, Long::sum)));
-      return Summary.of(scope, counts, reading.reasons(), reading.lines());
+      return Summary.of(scope, counts, reading, !isOffline());
     }
   }
 

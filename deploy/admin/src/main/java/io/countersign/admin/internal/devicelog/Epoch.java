@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 /**
  * One generation of a key's shares, and the part of an audited period in which it could sign, in
  * Unix seconds. {@link Reading} uses it to judge whether enough logs were read: a signature takes t
- * of the n devices, so any n - t + 1 complete logs show every signature.
+ * of the n devices, so any n - t + 1 complete logs of honest devices show every signature.
  */
 record Epoch(Ring.KeySet key, long from, long to) {
   /** A record takes effect after its date, so the sharing that it ends may still sign. */
@@ -103,5 +103,15 @@ record Epoch(Ring.KeySet key, long from, long to) {
             .filter(one -> devices.contains(one.name()) || doubted.contains(one.name()))
             .count()
         >= key.record().threshold();
+  }
+
+  Trust trust(Map<String, RemoteLog> logs) {
+    Set<String> doubted = doubts(logs).keySet();
+    return new Trust(
+        key.record().devices().stream()
+            .map(KeyRecord.Device::name)
+            .filter(name -> !doubted.contains(name))
+            .toList(),
+        key.n() - key.record().threshold() + 1);
   }
 }

@@ -34,18 +34,22 @@ public record LoggedRequest(
   public enum Result {
     SIGNED("signed"),
     UNWRAPPED("unwrapped"),
-    UNFINISHED("unfinished: a share was used, but no signature is known"),
+    UNFINISHED("unfinished: a share was used, but no signature is known; possibly signed"),
     MISSING("MISSING from the coordinator's history"),
     DIFFERS("DIFFERS from its entry in the coordinator's history"),
     UNREPORTED("UNREPORTED: a signature may exist, but the coordinator's history has none"),
     UNLOGGED("UNLOGGED: signed according to the coordinator, but in no log that was read"),
     /** The history was not read. */
-    LOGGED("in the devices' logs");
+    LOGGED("in the devices' logs; possibly signed");
 
     private final String text;
 
     Result(String text) {
       this.text = text;
+    }
+
+    boolean isPossiblySigned() {
+      return this != SIGNED && this != UNWRAPPED && this != UNLOGGED;
     }
 
     @JsonValue

@@ -29,7 +29,7 @@ final class Reading {
             scope.keys().stream().flatMap(key -> from.ring().key(key).stream()))
         .flatMap(key -> key.record().devices().stream())
         .flatMap(holder -> from.ring().party(holder.name()).stream())
-        .forEach(device -> logs.putIfAbsent(device.name(), new RemoteLog(device)));
+        .forEach(device -> logs.putIfAbsent(device.name(), new RemoteLog(device, from)));
   }
 
   void into(Merge merge) throws IOException, InterruptedException {
@@ -54,7 +54,9 @@ final class Reading {
                 .map(
                     log ->
                         log.device.name()
-                            + " has a later record than the coordinator showed, so other devices may hold the key: ask again"))
+                            + (from.isOffline()
+                                ? " has a later record than this machine, so other devices may hold the key: run this at its site, with its node directory as the first --log"
+                                : " has a later record than the coordinator showed, so other devices may hold the key: ask again")))
         .distinct()
         .toList();
   }
@@ -62,13 +64,13 @@ final class Reading {
   private void round(Merge merge, Witnesses witnesses, Set<String> witnessed)
       throws IOException, InterruptedException {
     for (RemoteLog log : logs.values()) {
-      Optional<LogExcerpt> next = log.next(from.source(), scope);
+      Optional<LogExcerpt> next = log.next(scope);
       while (next.isPresent()) {
         LogExcerpt excerpt = next.get();
         merge.add(excerpt);
         witnesses.addSeals(excerpt);
         witnesses.addHeads(excerpt, witnessed);
-        next = excerpt.last() ? Optional.empty() : log.next(from.source(), scope);
+        next = excerpt.last() ? Optional.empty() : log.next(scope);
       }
     }
   }
@@ -81,5 +83,12 @@ final class Reading {
 
   List<String> lines() {
     return logs.values().stream().map(log -> log.text(scope)).toList();
+  }
+
+  /** Returns the assumptions of a complete answer; none for an incomplete one. */
+  List<Trust> trusts() {
+    return reasons().isEmpty()
+        ? epochs.stream().map(one -> one.trust(logs)).distinct().toList()
+        : List.of();
   }
 }

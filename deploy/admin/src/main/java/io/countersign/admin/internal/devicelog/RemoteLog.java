@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.node.LogExcerpt;
 import io.countersign.protocol.internal.node.LogQuestion;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -18,9 +19,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Fetches one signing device's audit log through the coordinator, excerpt by excerpt, and tracks
- * its gaps. An excerpt counts only if the device signed it and it repeats the question's nonce and
- * filters, so the coordinator cannot alter or replay one.
+ * Fetches one signing device's audit log through the coordinator or from a {@link StoredLog},
+ * excerpt by excerpt, and tracks its gaps. An excerpt counts only if the device signed it and it
+ * repeats the question's nonce and filters, so the coordinator cannot alter or replay one.
  */
 final class RemoteLog {
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -34,20 +35,26 @@ final class RemoteLog {
 
   final Ring.Party device;
   final Set<String> witnesses = new TreeSet<>();
+  private final DeviceLogs from;
   private final List<LogExcerpt.Gap> gaps = new ArrayList<>();
   private LogQuestion.Position position = LogQuestion.Position.START;
   private String problem;
   private int excerpts;
   private long record;
 
-  RemoteLog(Ring.Party device) {
+  RemoteLog(Ring.Party device, DeviceLogs from) {
     this.device = device;
+    this.from = from;
     this.problem = device.revoked() ? "the device has left the ring" : "";
   }
 
+  private boolean isDistrusted() {
+    return from.distrusted().contains(device.name());
+  }
+
   /** Returns the next excerpt; empty once the log cannot be read. */
-  Optional<LogExcerpt> next(DeviceLogs.Source source, Scope scope) throws InterruptedException {
-    if (!problem.isEmpty()) {
+  Optional<LogExcerpt> next(Scope scope) throws IOException, InterruptedException {
+    if (isDistrusted() || !problem.isEmpty()) {
       return Optional.empty();
     }
     if (++excerpts > MOST_EXCERPTS) {
@@ -56,8 +63,14 @@ final class RemoteLog {
     byte[] nonce = new byte[16];
     RANDOM.nextBytes(nonce);
     LogQuestion question = scope.question(device.name(), Octets.of(nonce).hex(), position);
+    if (from.isOffline()) {
+      StoredLog log = from.stored().get(device.name());
+      return log == null
+          ? failed("no --log has it")
+          : advance(log.read(from.ring(), question), log.record());
+    }
     try {
-      return accept(question, fetch(source, question));
+      return accept(question, fetch(from.source(), question));
     } catch (EvidenceException e) {
       return failed("the answer is malformed");
     } catch (ApiException e) {
@@ -90,8 +103,12 @@ final class RemoteLog {
     if (!excerpt.question().keys().containsAll(question.keys())) {
       return failed("the coordinator withheld a key; name one that you may see with --key");
     }
+    return advance(excerpt, excerpt.record());
+  }
+
+  private Optional<LogExcerpt> advance(LogExcerpt excerpt, long itsRecord) {
     position = excerpt.next();
-    record = excerpt.record();
+    record = itsRecord;
     excerpt.gaps().forEach(this::lacks);
     return Optional.of(excerpt);
   }
@@ -129,7 +146,10 @@ final class RemoteLog {
   }
 
   /** Returns the reason why the log may lack entries of a period, if there is one. */
-  Optional<String> doubt(long from, long to) {
+  Optional<String> doubt(long since, long to) {
+    if (isDistrusted()) {
+      return Optional.of("distrusted, so not read");
+    }
     if (!problem.isEmpty()) {
       return Optional.of("not read in full: " + SafeText.line(problem, 200));
     }
@@ -137,7 +157,7 @@ final class RemoteLog {
         .filter(
             gap ->
                 gap.from() - SignedRequest.CLOCK_SKEW_SECONDS <= to
-                    && gap.to() + SignedRequest.CLOCK_SKEW_SECONDS >= from)
+                    && gap.to() + SignedRequest.CLOCK_SKEW_SECONDS >= since)
         .findFirst()
         .map(
             gap ->
@@ -161,6 +181,10 @@ final class RemoteLog {
         + ": "
         + doubt(scope.since(), scope.until())
             .orElse(
-                "read to entry " + position.n() + ", witnessed by " + String.join(", ", witnesses));
+                "read to entry "
+                    + position.n()
+                    + (from.isOffline() ? " of " + Instant.ofEpochSecond(position.at()) : "")
+                    + ", witnessed by "
+                    + String.join(", ", witnesses));
   }
 }

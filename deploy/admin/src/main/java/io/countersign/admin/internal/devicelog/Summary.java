@@ -10,6 +10,9 @@ import java.util.Map;
  * @param discrepancies includes the missing requests
  * @param reasons why the answer is not complete
  * @param logs one line for each device
+ * @param possiblySigned the requests for which a share was used, but which are not known as signed
+ * @param trusts the assumptions of a complete answer, which must all hold
+ * @param compared false if the history was not read
  */
 public record Summary(
     Scope scope,
@@ -18,12 +21,13 @@ public record Summary(
     long discrepancies,
     boolean complete,
     List<String> reasons,
-    List<String> logs) {
+    List<String> logs,
+    long possiblySigned,
+    List<Trust> trusts,
+    boolean compared) {
   static Summary of(
-      Scope scope,
-      Map<LoggedRequest.Result, Long> counts,
-      List<String> reasons,
-      List<String> logs) {
+      Scope scope, Map<LoggedRequest.Result, Long> counts, Reading reading, boolean compared) {
+    List<String> reasons = reading.reasons();
     long missing = counts.getOrDefault(LoggedRequest.Result.MISSING, 0L);
     long others =
         counts.getOrDefault(LoggedRequest.Result.DIFFERS, 0L)
@@ -36,7 +40,13 @@ public record Summary(
         missing + others,
         reasons.isEmpty(),
         reasons,
-        logs);
+        reading.lines(),
+        counts.entrySet().stream()
+            .filter(one -> one.getKey().isPossiblySigned())
+            .mapToLong(Map.Entry::getValue)
+            .sum(),
+        reading.trusts(),
+        compared);
   }
 
   public List<String> lines() {
@@ -45,16 +55,26 @@ public record Summary(
         "keys: "
             + String.join(", ", scope.keys())
             + (scope.requester().isEmpty() ? "" : "; only the requests of " + scope.requester()));
+    trusts.forEach(one -> lines.add(one.line()));
+    if (compared && possiblySigned > 0) {
+      lines.add(
+          "possibly signed: %s for which a share was used, but the history shows no such signature"
+              .formatted(possiblySigned));
+    }
+    String count = requests + (requests == 1 ? " request" : " requests");
     lines.add(
-        "%s %s; %s missing from the coordinator's history, %s other %s"
-            .formatted(
-                requests,
-                requests == 1 ? "request" : "requests",
-                missing,
-                discrepancies - missing,
-                discrepancies - missing == 1 ? "discrepancy" : "discrepancies"));
+        !compared
+            ? count + "; the coordinator's history was not read"
+            : "%s; %s missing from the coordinator's history, %s other %s"
+                .formatted(
+                    count,
+                    missing,
+                    discrepancies - missing,
+                    discrepancies - missing == 1 ? "discrepancy" : "discrepancies"));
     if (complete) {
-      lines.add("complete: enough logs were read to show every signature");
+      lines.add(
+          "complete: enough logs were read to show every signature"
+              + (compared ? "" : ", up to the end of these files"));
     }
     reasons.forEach(reason -> lines.add("INCOMPLETE: " + reason));
     return lines;

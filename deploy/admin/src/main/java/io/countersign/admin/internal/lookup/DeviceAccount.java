@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.lookup;
 
 import io.countersign.admin.internal.devicelog.DeviceLogs;
+import io.countersign.admin.internal.devicelog.Trust;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -13,8 +14,15 @@ import java.util.Map;
  *
  * @param requests a description of each request for which a device used its share, by id
  * @param gaps the reasons why a request may be missing; none if the account is complete
+ * @param trusts the assumptions of a complete account
  */
-public record DeviceAccount(Map<String, List<String>> requests, List<String> gaps) {
+public record DeviceAccount(
+    Map<String, List<String>> requests, List<String> gaps, List<Trust> trusts) {
+  /** An account that rests on no device's word. */
+  public DeviceAccount(Map<String, List<String>> requests, List<String> gaps) {
+    this(requests, gaps, List.of());
+  }
+
   /** Searches the devices' logs of a key for a digest in hex. */
   @FunctionalInterface
   public interface Source {
@@ -28,14 +36,21 @@ public record DeviceAccount(Map<String, List<String>> requests, List<String> gap
     return (key, digest) -> {
       DeviceLogs.Found found = logs.find(key, List.of(digest));
       Map<String, List<String>> requests = new LinkedHashMap<>();
-      found.requests().forEach(one -> requests.put(one.request().id(), one.lines()));
+      // Devices may describe one request differently, and none may hide another's description.
+      found
+          .requests()
+          .forEach(
+              one ->
+                  requests
+                      .computeIfAbsent(one.request().id(), id -> new ArrayList<>())
+                      .addAll(one.lines()));
       List<String> gaps = new ArrayList<>(found.reasons());
       if (!logs.requester().isEmpty()) {
         gaps.add(
             "a requester sees only its own requests: ask with the --card of an approver of key "
                 + key);
       }
-      return new DeviceAccount(requests, gaps);
+      return new DeviceAccount(requests, gaps, gaps.isEmpty() ? found.trusts() : List.of());
     };
   }
 

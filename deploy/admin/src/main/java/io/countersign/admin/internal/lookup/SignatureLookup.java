@@ -127,6 +127,7 @@ public record SignatureLookup(SignedRequests requests, DeviceAccount.Source devi
       notes.add(
           "the ring signed the same bytes, but this signature is not among those found: it may be from an abandoned attempt, or from a copy of the key");
     }
+    logs.trusts().forEach(one -> notes.add(one.line()));
     return new Origin(verdict, key.name(), origin.requests(), notes);
   }
 

@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.pause;
 
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.devicelog.Trust;
 import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.deploy.client.ApiException;
@@ -36,12 +37,19 @@ final class Acknowledgements {
   private final CardHolder person;
   private final List<SignedPause> pauses;
   private final boolean ended;
+  private final Set<String> distrusted;
   private final Set<PauseReceipt> receipts = new HashSet<>();
 
   /**
-   * @param pauses at least one, all with the same target
+   * @param pauses at least one
    */
   Acknowledgements(CardHolder person, List<SignedPause> pauses, boolean ended) {
+    this(person, pauses, ended, Set.of());
+  }
+
+  Acknowledgements(
+      CardHolder person, List<SignedPause> pauses, boolean ended, Set<String> distrusted) {
+    this.distrusted = distrusted;
     this.person = person;
     this.pauses = pauses;
     this.ended = ended;
@@ -99,11 +107,10 @@ final class Acknowledgements {
   /** Returns the keys that can still sign or, for an end, cannot sign yet. */
   List<String> lacking() {
     Set<String> devices = Set.copyOf(acknowledged());
-    Pause pause = pauses.get(0).pause();
     if (!ended) {
-      return PauseReceipt.unstopped(person.ring(), pause, devices);
+      return allKeys().filter(key -> !trust(key).hasEnough()).map(Ring.KeySet::name).toList();
     }
-    return keys(person.ring(), pause)
+    return allKeys()
         .filter(
             key ->
                 key.record().devices().stream().filter(one -> devices.contains(one.name())).count()
@@ -129,16 +136,39 @@ final class Acknowledgements {
                         PauseReceipt.VERSION, one.pause().ring(), device, one.id(), ended)));
   }
 
+  private Stream<Ring.KeySet> allKeys() {
+    Set<String> names = new HashSet<>();
+    pauses.forEach(one -> keys(person.ring(), one.pause()).forEach(key -> names.add(key.name())));
+    return person.ring().keys().stream().filter(key -> names.contains(key.name()));
+  }
+
   private Stream<String> devices() {
-    return keys(person.ring(), pauses.get(0).pause())
+    return allKeys()
         .flatMap(key -> key.record().devices().stream())
         .map(KeyRecord.Device::name)
-        .filter(name -> !person.ring().revokes(name))
+        .filter(name -> !person.ring().revokes(name) && !distrusted.contains(name))
         .distinct()
         .sorted();
   }
 
   String count() {
     return "%d of %d devices acknowledged".formatted(acknowledged().size(), devices().count());
+  }
+
+  /** Returns the assumptions under which the keys have stopped. */
+  List<Trust> trusts() {
+    return allKeys().map(this::trust).filter(one -> one.needed() > 0).distinct().toList();
+  }
+
+  /** Counts a distrusted device even if it is revoked, since another may not have heard of that. */
+  private Trust trust(Ring.KeySet key) {
+    List<String> holders =
+        key.record().devices().stream()
+            .map(KeyRecord.Device::name)
+            .filter(name -> distrusted.contains(name) || !person.ring().revokes(name))
+            .toList();
+    return new Trust(
+        acknowledged().stream().filter(holders::contains).toList(),
+        holders.size() - key.record().threshold() + 1);
   }
 }

@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.pause;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.countersign.admin.internal.devicelog.Trust;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -12,9 +13,15 @@ import java.util.Locale;
  * @param acknowledged the devices whose acknowledgement was verified
  * @param missing the other devices that were asked
  * @param text the outcome and any next step, in one line
+ * @param trusts the assumptions under which signing has stopped, which must all hold
  */
 public record PauseResult(
-    State state, String target, List<String> acknowledged, List<String> missing, String text) {
+    State state,
+    String target,
+    List<String> acknowledged,
+    List<String> missing,
+    String text,
+    List<Trust> trusts) {
   /** The state of the target, as far as devices have confirmed it. */
   public enum State {
     /** Too few devices have acknowledged the pause. */
@@ -36,6 +43,11 @@ public record PauseResult(
     }
   }
 
+  PauseResult(
+      State state, String target, List<String> acknowledged, List<String> missing, String text) {
+    this(state, target, acknowledged, missing, text, List.of());
+  }
+
   PauseResult(State state, String target, String text) {
     this(state, target, List.of(), List.of(), text);
   }
@@ -45,6 +57,7 @@ public record PauseResult(
     List<String> lines = new ArrayList<>();
     acknowledged.forEach(device -> lines.add("%-14s acknowledged".formatted(device)));
     missing.forEach(device -> lines.add("%-14s no acknowledgement yet".formatted(device)));
+    trusts.forEach(one -> lines.add(one.line()));
     lines.add(text);
     return lines;
   }

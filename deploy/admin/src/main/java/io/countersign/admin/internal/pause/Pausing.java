@@ -3,6 +3,7 @@ package io.countersign.admin.internal.pause;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.devicelog.Trust;
 import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.pause.PauseResult.State;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -23,12 +25,22 @@ import java.util.stream.Stream;
  *
  * @param scope as in {@link Pause}
  * @param patience the longest wait for the devices
+ * @param distrusted the devices that count as still signing, whatever they acknowledge
  */
 public record Pausing(
-    String scope, String name, String reason, Duration patience, Listener listener) {
+    String scope,
+    String name,
+    String reason,
+    Duration patience,
+    Listener listener,
+    Set<String> distrusted) {
   /** The next step if a pause does not reach the devices. */
   public static final String AT_THE_SITES =
       "have each site's operator run 'sudo countersign pause --device NAME'";
+
+  public Pausing(String scope, String name, String reason, Duration patience, Listener listener) {
+    this(scope, name, reason, patience, listener, Set.of());
+  }
 
   public PauseResult run(Approver person) throws InterruptedException {
     return run(CardHolder.of(person));
@@ -36,10 +48,12 @@ public record Pausing(
 
   /** Always signs a new pause, because a coordinator could replay the receipts of an ended one. */
   PauseResult run(CardHolder person) throws InterruptedException {
+    Trust.requireDevices(person.ring(), distrusted);
     Pause pause = draft(person);
     confirmSealing(person.ring(), pause);
     SignedPause signed = SignedPause.read(pause.sign(person.serial(), person.card()));
-    Acknowledgements devices = new Acknowledgements(person, List.of(signed), /* ended= */ false);
+    Acknowledgements devices =
+        new Acknowledgements(person, List.of(signed), /* ended= */ false, distrusted);
     devices.await(() -> person.calls().pause(signed.text()), patience, listener);
 
     boolean stopped = devices.lacking().isEmpty();
@@ -56,7 +70,8 @@ public record Pausing(
         pause.target(),
         devices.acknowledged(),
         devices.missing(),
-        text);
+        text,
+        stopped ? devices.trusts() : List.of());
   }
 
   private Pause draft(CardHolder person) {

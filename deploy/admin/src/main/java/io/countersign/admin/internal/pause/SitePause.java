@@ -3,6 +3,7 @@ package io.countersign.admin.internal.pause;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.devicelog.StoredLog;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.pause.PauseResult.State;
 import io.countersign.client.internal.Ticker;
@@ -13,25 +14,32 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.device.internal.check.PauseFile;
 import io.countersign.protocol.evidence.internal.form.Remarks;
+import io.countersign.protocol.log.LogRecord;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Runs {@code pause --device} and {@code resume --device}, with which an operator stops a signing
  * device on their own host, or lets it sign again. It writes or deletes the device's {@link
  * PauseFile}, so it needs no card or coordinator, and works at every record version.
  */
-public record SitePause(String device, PauseFile file, Ticker ticker) {
-  private static final Duration INTERVAL = Duration.ofMillis(100);
+public record SitePause(String device, PauseFile file, Path log, Ticker ticker) {
+  private static final Duration INTERVAL = Duration.ofMillis(250);
+  private static final String PAUSED = "node-paused-locally";
+  private static final String RESUMED = "node-resumed-locally";
 
   /** Returns the pause of a node on this machine, and fails unless the node is a device. */
   public static SitePause of(NodeConfig node) {
     if (node.part() instanceof NodeConfig.DevicePart part) {
-      return new SitePause(node.node(), PauseFile.beside(part.shares()), Ticker.SYSTEM);
+      return new SitePause(node.node(), PauseFile.beside(part.shares()), node.log(), Ticker.SYSTEM);
     }
     throw new AdminException(
         Reason.LOCAL,
@@ -77,7 +85,7 @@ public record SitePause(String device, PauseFile file, Ticker ticker) {
                     now.truncatedTo(ChronoUnit.SECONDS),
                     reason.isEmpty() ? "" : ": " + Remarks.quoted(reason))));
     Optional<String> text = file.read();
-    if (ticker.after(patience).await(INTERVAL, () -> file.logged().read().equals(text))) {
+    if (ticker.after(patience).await(INTERVAL, () -> isConfirmed(text))) {
       return new PauseResult(
           State.STOPPED,
           target(),
@@ -94,8 +102,11 @@ public record SitePause(String device, PauseFile file, Ticker ticker) {
             .formatted(target()));
   }
 
-  /** Ends the operator's pause. A pause by a card stays. */
-  public PauseResult resume(Listener listener) throws IOException {
+  /**
+   * Ends the operator's pause, and waits for a device that confirmed it. A pause by a card stays.
+   */
+  public PauseResult resume(Listener listener, Duration patience)
+      throws IOException, InterruptedException {
     Optional<String> text = file.read();
     if (text.isEmpty()) {
       return new PauseResult(State.RESUMED, target(), "not paused: " + target());
@@ -106,8 +117,31 @@ public record SitePause(String device, PauseFile file, Ticker ticker) {
             "Open grants and approved requests will go on: end those that must not, or revoke their requester, first."))) {
       throw new AdminException(Reason.LOCAL, "not confirmed, so the pause stays");
     }
+    boolean known = isConfirmed(text);
     file.write(Optional.empty());
-    return new PauseResult(State.RESUMED, target(), "resumed: " + target());
+    boolean logged = known && ticker.after(patience).await(INTERVAL, () -> !isConfirmed(text));
+    return new PauseResult(
+        State.RESUMED,
+        target(),
+        logged ? List.of(device) : List.of(),
+        logged ? List.of() : List.of(device),
+        "resumed: " + target());
+  }
+
+  /** Also reads the log, because a device of 0.6.0 cannot write its confirmation under systemd. */
+  private boolean isConfirmed(Optional<String> text) {
+    if (file.logged().read().equals(text)) {
+      return true;
+    }
+    try {
+      return StoredLog.lastEntries(log, Set.of(PAUSED, RESUMED), 2).values().stream()
+          .max(Comparator.comparingLong(LogRecord::n))
+          .filter(entry -> entry.kind().equals(PAUSED))
+          .map(entry -> entry.text("text"))
+          .equals(text);
+    } catch (IOException | UncheckedIOException unreadable) {
+      return false;
+    }
   }
 
   private String target() {

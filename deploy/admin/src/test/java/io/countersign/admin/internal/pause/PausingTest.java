@@ -3,10 +3,12 @@ package io.countersign.admin.internal.pause;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.devicelog.Trust;
 import io.countersign.admin.internal.pause.PauseResult.State;
 import io.countersign.admin.internal.session.FakeTicker;
 import io.countersign.client.ClientException;
 import io.countersign.coordinator.internal.pause.PauseView;
+import io.countersign.deploy.audit.internal.LogSigners;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.device.internal.check.PauseFile;
 import io.countersign.protocol.evidence.Ring;
@@ -14,15 +16,20 @@ import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.pause.PauseReceipt;
 import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.pause.SignedPause;
+import io.countersign.protocol.log.LogEntry;
+import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -171,14 +178,48 @@ class PausingTest implements PauseCalls {
   void aSitesPauseIsConfirmedOnlyByItsDevice(@TempDir Path directory)
       throws IOException, InterruptedException {
     PauseFile file = new PauseFile(directory.resolve("paused"));
-    SitePause site = new SitePause("amber", file, ticker);
+    SitePause site = new SitePause("amber", file, directory.resolve("log"), ticker);
     file.logged().write(Optional.of("an earlier pause"));
 
     assertThat(site.pause("eve", "theft", Instant.EPOCH, WAIT).state()).isEqualTo(State.PAUSING);
     assertThat(file.read()).contains("eve paused device amber at 1970-01-01T00:00:00Z: \"theft\"");
     ticker.in(1, () -> file.logged().write(file.read()));
     assertThat(site.pause("eve", "", Instant.EPOCH, WAIT).state()).isEqualTo(State.STOPPED);
-    assertThat(site.resume(said::add).text()).isEqualTo("resumed: device amber");
+    assertThat(site.resume(said::add, WAIT).text()).isEqualTo("resumed: device amber");
     assertThat(file.read()).isEmpty();
+  }
+
+  @Test
+  void theLogConfirmsForADeviceThatCanWriteNothingElse(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    PauseFile file = new PauseFile(directory.resolve("paused"));
+    SitePause site = new SitePause("device-1", file, directory.resolve("log"), ticker);
+    try (NodeLog log =
+        NodeLog.create(
+            site.log(), LogSigners.of("device-1", MADE.identity("device-1")), Clock.systemUTC())) {
+      ticker.in(
+          1,
+          () ->
+              log.commit(
+                  List.of(
+                      LogEntry.of(
+                          "node-paused-locally", Map.of("text", file.read().orElseThrow())))));
+      assertThat(site.pause("eve", "", Instant.EPOCH, WAIT).state()).isEqualTo(State.STOPPED);
+      ticker.in(1, () -> log.commit(List.of(LogEntry.of("node-resumed-locally", Map.of()))));
+      assertThat(site.resume(said::add, WAIT).acknowledged()).containsExactly("device-1");
+      assertThat(site.pause("eve", "", Instant.EPOCH, WAIT).state()).isEqualTo(State.PAUSING);
+    }
+  }
+
+  @Test
+  void theReceiptOfADistrustedDeviceStopsNothing() throws InterruptedException {
+    Pausing pausing = new Pausing(Pause.KEY, "main", "", WAIT, said::add, Set.of("device-1"));
+    answersIn(1, "device-1", false);
+    answersIn(1, "device-2", false);
+    assertThat(pausing.run(person("ada")).state()).isEqualTo(State.PAUSING);
+
+    List.of("device-1", "device-2", "device-3").forEach(device -> answersIn(1, device, false));
+    assertThat(pausing.run(person("ada")).trusts())
+        .containsExactly(new Trust(List.of("device-2", "device-3"), 2));
   }
 }

@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options with which {@code request list} finds the request behind a signature. */
@@ -34,6 +35,8 @@ final class LookupOptions {
       paramLabel = "FILE",
       description = "With a detached or raw --signature: the file that it should be for.")
   private Optional<Path> document = Optional.empty();
+
+  @Mixin private DistrustOption distrust = new DistrustOption();
 
   private record Result(int exit, String answer, List<OneSignature> signatures) {}
 
@@ -59,7 +62,7 @@ final class LookupOptions {
   }
 
   boolean isGiven() {
-    return signature.isPresent() || document.isPresent();
+    return signature.isPresent() || document.isPresent() || !distrust.devices().isEmpty();
   }
 
   /** Prints the answer, and returns the exit code. */
@@ -67,7 +70,11 @@ final class LookupOptions {
       throws IOException, InterruptedException {
     Path path =
         signature.orElseThrow(
-            () -> new CommandFailure(ExitCode.LOCAL, "--document needs --signature FILE"));
+            () ->
+                new CommandFailure(
+                    ExitCode.LOCAL,
+                    (document.isPresent() ? "--document" : "--distrust")
+                        + " needs --signature FILE"));
     List<Origin> origins = find(SuspectFile.read(path, document), options, principal);
     Origin.Verdict verdict = Origin.worst(origins);
     int exit = exit(verdict).code();
@@ -83,15 +90,15 @@ final class LookupOptions {
     return exit;
   }
 
-  private static List<Origin> find(
-      SuspectFile file, ApproverOptions options, Optional<String> principal)
+  private List<Origin> find(SuspectFile file, ApproverOptions options, Optional<String> principal)
       throws IOException, InterruptedException {
     if (options.isPerson()) {
       try (Approver person = options.open()) {
         Inbox inbox = principal.map(person.inbox()::actingFor).orElseGet(person::inbox);
         return new SignatureLookup(
                 SignedRequests.of(person.ring(), inbox, Console::say),
-                DeviceAccount.from(DeviceLogs.of(person, principal)))
+                DeviceAccount.from(
+                    DeviceLogs.of(person, principal).distrusting(distrust.devices())))
             .run(file);
       }
     }
@@ -99,7 +106,7 @@ final class LookupOptions {
       return new SignatureLookup(
               new SignedRequests(
                   session.ring(), session.api()::history, session::evidence, Console::say),
-              DeviceAccount.from(DeviceLogs.of(session)))
+              DeviceAccount.from(DeviceLogs.of(session).distrusting(distrust.devices())))
           .run(file);
     }
   }

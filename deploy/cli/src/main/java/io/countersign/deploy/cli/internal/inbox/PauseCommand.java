@@ -7,6 +7,7 @@ import io.countersign.admin.internal.pause.Pausing;
 import io.countersign.admin.internal.pause.SitePause;
 import io.countersign.client.ClientException;
 import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.client.ApiException;
@@ -33,6 +34,7 @@ import picocli.CommandLine.Option;
 public final class PauseCommand implements Callable<Integer> {
   @Mixin private ApproverOptions options = new ApproverOptions();
   @Mixin private PauseOptions target = new PauseOptions();
+  @Mixin private DistrustOption distrust = new DistrustOption();
   @Mixin private Confirmation confirmation = new Confirmation();
 
   @Option(
@@ -51,13 +53,18 @@ public final class PauseCommand implements Callable<Integer> {
     Listener listener = confirmation.listener(options.isNonInteractive());
     Optional<NodeConfig> node = target.localNode(options.ringOptions());
     if (node.isPresent()) {
+      if (!distrust.devices().isEmpty()) {
+        throw new CommandFailure(
+            ExitCode.LOCAL, "a site's own pause relies on no other device: leave out --distrust");
+      }
       SitePause site = SitePause.of(node.get());
       SitePause.confirmSealing(node.get(), listener);
       String user = System.getenv().getOrDefault("SUDO_USER", System.getProperty("user.name"));
       return site.pause(user, line, Instant.now(), target.patience());
     }
     try (Approver person = options.open()) {
-      return new Pausing(target.scope(), target.name(), line, target.patience(), listener)
+      return new Pausing(
+              target.scope(), target.name(), line, target.patience(), listener, distrust.devices())
           .run(person);
     } catch (ApiException | ClientException e) {
       throw new CommandFailure(

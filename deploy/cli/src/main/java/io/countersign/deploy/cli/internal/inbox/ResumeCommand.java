@@ -54,7 +54,7 @@ public final class ResumeCommand implements Callable<Integer> {
         throw new CommandFailure(
             ExitCode.LOCAL, "resuming one device ends no request: leave out --keep");
       }
-      return SitePause.of(node.get()).resume(listener);
+      return SitePause.of(node.get()).resume(listener, target.patience());
     }
     try (Approver person = options.open()) {
       return new Resuming(

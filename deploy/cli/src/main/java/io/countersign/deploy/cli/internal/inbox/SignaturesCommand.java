@@ -3,17 +3,24 @@ package io.countersign.deploy.cli.internal.inbox;
 import io.countersign.admin.internal.devicelog.DeviceLogs;
 import io.countersign.admin.internal.devicelog.LoggedRequest;
 import io.countersign.admin.internal.devicelog.Summary;
+import io.countersign.admin.internal.host.RingHome;
 import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.PastConverter;
+import io.countersign.deploy.cli.internal.options.RecordOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.SigningRequest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -32,6 +39,8 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 public final class SignaturesCommand implements Callable<Integer> {
   @Mixin private ApproverOptions options = new ApproverOptions();
+  @Mixin private DistrustOption distrust = new DistrustOption();
+  @Mixin private RecordOptions record = new RecordOptions();
 
   @Option(names = "--key", paramLabel = "KEY", description = "Only signatures of this key.")
   private String key = "";
@@ -63,6 +72,13 @@ public final class SignaturesCommand implements Callable<Integer> {
   @Option(names = "--csv", description = "Print CSV, and the summary to standard error.")
   private boolean csv;
 
+  @Option(
+      names = "--log",
+      paramLabel = "FOLDER",
+      description =
+          "Read a device's node directory, or a copy of its log directory, instead of asking the coordinator. May be repeated.")
+  private List<Path> folders = List.of();
+
   private boolean begun;
 
   @Override
@@ -76,6 +92,11 @@ public final class SignaturesCommand implements Callable<Integer> {
     require(
         requester.isEmpty() || Name.isValid(requester),
         "--requester must be one name, of a-z, 0-9 and '-'");
+    if (!folders.isEmpty()) {
+      require(principal.isEmpty(), "--log shows every key: leave out --for");
+      return list(stored(), from, to).code();
+    }
+    require(!record.isGiven(), "--record and --pin need --log FOLDER");
     if (options.isPerson()) {
       try (Approver person = options.open()) {
         return list(DeviceLogs.of(person, principal), from, to).code();
@@ -87,9 +108,22 @@ public final class SignaturesCommand implements Callable<Integer> {
     }
   }
 
+  /** Takes the records of the first directory's node, because a site may have no requester. */
+  private DeviceLogs stored() throws IOException {
+    Path conf = folders.get(0).resolve("node.conf");
+    if (!record.isGiven() && Files.exists(conf)) {
+      NodeConfig node = NodeConfigReader.read(conf);
+      return DeviceLogs.inFolders(RingHome.ringOf(node), node.recordFile(), folders);
+    }
+    return DeviceLogs.inFolders(
+        record.ring(options.ringOptions()), record.file(options.ringOptions()), folders);
+  }
+
   private ExitCode list(DeviceLogs logs, long from, long to)
       throws IOException, InterruptedException {
-    Summary summary = logs.compare(logs.scope(key, requester, from, to), Console::say, this::print);
+    Summary summary =
+        logs.distrusting(distrust.devices())
+            .compare(logs.scope(key, requester, from, to), Console::say, this::print);
     begin();
     if (options.json()) {
       Console.print("], \"summary\": " + json(summary) + "}");

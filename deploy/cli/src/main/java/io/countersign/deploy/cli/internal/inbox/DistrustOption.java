@@ -1,0 +1,20 @@
+package io.countersign.deploy.cli.internal.inbox;
+
+import java.util.List;
+import java.util.Set;
+import picocli.CommandLine.Option;
+
+/** The option of the commands whose answer rests on the signing devices' word. */
+final class DistrustOption {
+  @Option(
+      names = "--distrust",
+      paramLabel = "DEVICE",
+      split = ",",
+      description =
+          "A device that may be stolen: the answer does not rely on its word. May be repeated.")
+  private List<String> devices = List.of();
+
+  Set<String> devices() {
+    return Set.copyOf(devices);
+  }
+}
