@@ -1,6 +1,7 @@
 package io.countersign.client.internal.openpgp;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.LocalSigner;
@@ -17,8 +18,10 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import org.bouncycastle.bcpg.PublicKeyPacket;
+import org.bouncycastle.bcpg.sig.KeyExpirationTime;
 import org.bouncycastle.bcpg.sig.RevocationReason;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.bouncycastle.openpgp.PGPSignature;
@@ -54,6 +57,29 @@ class FirstCertificationIT {
           .as("byte %d", at)
           .isEmpty();
     }
+  }
+
+  @Test
+  void itsNameGetsNoChangeOfExpiryPastAGrant() throws IOException {
+    SignatureAlgorithm algorithm = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
+    ToBeSigned first = new KeyCertification(RSA, algorithm, USER).toBeSigned();
+    KeySignatures.requireGrantable(MADE.ring(), request(first.name(), first), first.content());
+    byte[] whole = first.content().orElseThrow().toByteArray();
+    int trailer = whole[whole.length - 1] + 6;
+    ToBeSigned bytes =
+        new KeySignature(
+                PGPSignature.POSITIVE_CERTIFICATION,
+                OpenPgpKey.of(RSA).packet(),
+                algorithm,
+                RSA.created().plusSeconds(1),
+                Arrays.copyOf(whole, whole.length - trailer),
+                List.of(new KeyExpirationTime(false, 86_400)))
+            .toBeSigned("expire");
+    assertThatThrownBy(
+            () ->
+                KeySignatures.requireGrantable(
+                    MADE.ring(), request(first.name(), bytes), bytes.content()))
+        .hasMessageContaining("no grant covers");
   }
 
   @Test
