@@ -20,6 +20,7 @@ import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.PassphraseSource;
 import io.countersign.deploy.config.internal.SecretPaths;
 import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.device.internal.check.PauseFile;
 import io.countersign.device.internal.log.CertificateCopies;
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.engine.internal.token.ProtectedFiles;
@@ -233,6 +234,9 @@ final class PartyContent {
   private void addDevice(NodeConfig.DevicePart part) throws IOException {
     device = Optional.of(part);
     add("device.shares", SHARES, part.shares());
+    // The pause lies beside the shares, which may be outside the directory.
+    Path paused = PauseFile.beside(part.shares()).path();
+    addTree(String.valueOf(paused.getFileName()), paused);
     if (part.guard().isPresent()) {
       add("device.guard.folder", "guard", part.guard().get().folder());
     }

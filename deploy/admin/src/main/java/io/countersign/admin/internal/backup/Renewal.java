@@ -32,6 +32,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Sets up, runs and checks the process that renews the backups of this machine's nodes. */
@@ -165,13 +166,16 @@ public final class Renewal {
     try (ProcessLock held = report.begin()) {
       Objects.requireNonNull(held);
       while (true) {
+        var nodes = RingHome.nodes(folder, Listener.SILENT);
         List<Path> watched =
-            RingHome.nodes(folder, Listener.SILENT).stream()
-                .flatMap(node -> Renewer.watched(node).stream())
-                .toList();
-        List<Long> seen = StandbyFeed.modified(watched);
+            nodes.stream().flatMap(node -> Renewer.watched(node).stream()).toList();
+        Supplier<List<?>> state =
+            () ->
+                List.of(
+                    StandbyFeed.modified(watched), nodes.stream().map(renewer::pauses).toList());
+        List<?> seen = state.get();
         report.write(renewer.renew(SiteApprovers.in(folder).ring(), Instant.now()), listener);
-        if (Deadline.after(ROUND).await(POLL, () -> !StandbyFeed.modified(watched).equals(seen))) {
+        if (Deadline.after(ROUND).await(POLL, () -> !state.get().equals(seen))) {
           Ticker.SYSTEM.sleep(SETTLING);
         }
       }

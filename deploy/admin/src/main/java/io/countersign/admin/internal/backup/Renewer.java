@@ -10,6 +10,7 @@ import io.countersign.admin.internal.host.KeptReceipts;
 import io.countersign.admin.internal.host.SiteApprovers;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfig;
+import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.RecordFolder;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.TlsException;
@@ -42,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes a new backup of each of this machine's nodes that has a renewing backup, daily and after a
- * change of its records or shares. It sends the file to a {@link BackupStore}, removes its
+ * change of its records, shares or pauses. It sends the file to a {@link BackupStore}, removes its
  * predecessors, and delivers a receipt. Each step goes on with the last good file if the one before
  * it fails. {@link Renewal} calls it in a loop.
  */
@@ -103,6 +104,7 @@ final class Renewer {
   private final Confirmer confirmer;
   private final Listener listener;
   private final Map<Custody.Copy, Progress> progress = new HashMap<>();
+  private final Map<Path, PauseWatch> watches = new HashMap<>();
 
   /** The nodes whose passphrase could not be read. Another try could use up a token's PIN. */
   private final Map<String, String> givenUp = new HashMap<>();
@@ -132,6 +134,13 @@ final class Renewer {
     return node.part() instanceof NodeConfig.DevicePart device
         ? List.of(records, device.shares())
         : List.of(records);
+  }
+
+  /** Returns a text that changes whenever a node is paused or resumed. */
+  String pauses(NodeConfig node) {
+    return node.part() instanceof NodeConfig.DevicePart device
+        ? watches.computeIfAbsent(node.log(), log -> new PauseWatch(log, device.shares())).state()
+        : "";
   }
 
   /**
@@ -234,7 +243,8 @@ final class Renewer {
       throws IOException, InterruptedException {
     String node = one.copy.party();
     SiteApprovers.in(folder).catchUp(node);
-    List<String> source = SourceState.of(folder, ring, node);
+    List<String> source = new ArrayList<>(SourceState.of(folder, ring, node));
+    source.add(pauses(NodeConfigReader.read(folder.node(node).config())));
     if (one.newest != null
         && one.source.equals(source)
         && one.newest.sealedAt().sequence() == ring.sequence()

@@ -14,6 +14,7 @@ import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.deploy.node.LogOwners;
+import io.countersign.device.internal.check.PauseFile;
 import io.countersign.protocol.engine.internal.token.ProtectedFiles;
 import io.countersign.protocol.engine.internal.token.Protection;
 import io.countersign.protocol.engine.internal.token.TokenChoice;
@@ -181,10 +182,14 @@ final class Restorer {
               .map(NodeConfig.Console::folder)
               .orElse(conf.resolveSibling(ConsoleFolder.NAME)));
     }
+    RestoredPauses pauses = new RestoredPauses(clock);
     try (NodeKeys keys = NodeKeys.open(node, clock);
         NodeLog log =
             NodeLog.open(
-                node.log(), LogOwners.of(party.name(), keys.identity()), clock, entry -> {})) {
+                node.log(),
+                LogOwners.of(party.name(), keys.identity()),
+                clock,
+                party.role() == Role.DEVICE ? pauses : entry -> {})) {
       log.commit(
           List.of(
               new Restoration(ticket.id(), ticket.copy(), System.getProperty("user.name"))
@@ -192,6 +197,11 @@ final class Restorer {
       if (node.part() instanceof NodeConfig.DevicePart device && device.guard().isPresent()) {
         restartSilence(new MarkFile(device.guard().get().folder(), party.name(), keys.identity()));
       }
+    }
+    if (node.part() instanceof NodeConfig.DevicePart device) {
+      PauseFile own = PauseFile.beside(device.shares());
+      RestoredPauses.carryOver(Parties.place(folder, party), own);
+      pauses.lines(party.name(), own).forEach(listener::progress);
     }
   }
 

@@ -30,7 +30,7 @@ import java.util.Optional;
 public final class StandbyFeed {
   private static final Duration POLL = Duration.ofSeconds(1);
 
-  /** The interval at which the log is passed on, while no record or share changes. */
+  /** The interval at which the log is passed on, while no record, share or pause changes. */
   private static final Duration RENEWAL = Duration.ofMinutes(1);
 
   private static final Duration RETRY = Duration.ofSeconds(10);
@@ -41,6 +41,9 @@ public final class StandbyFeed {
     Ring ring() throws IOException, InterruptedException;
 
     void seal(Ring.Party party, String copy) throws IOException;
+
+    /** Returns a text that changes whenever the device is paused or resumed. */
+    String pauses();
   }
 
   private StandbyFeed() {}
@@ -57,10 +60,17 @@ public final class StandbyFeed {
     }
     NodeConfig node = NodeConfigReader.read(folder.node(device).config());
     RecordFolder records = RecordFolder.beside(NodeKeys.Sources.of(node).recordFile());
-    List<Path> watched = List.of(records.path(), ((NodeConfig.DevicePart) node.part()).shares());
+    Path shares = ((NodeConfig.DevicePart) node.part()).shares();
+    List<Path> watched = List.of(records.path(), shares);
     Sealer sealer = new Sealer(folder, output, Listener.SILENT);
+    PauseWatch watch = new PauseWatch(node.log(), shares);
     Device local =
         new Device() {
+          @Override
+          public String pauses() {
+            return watch.state();
+          }
+
           @Override
           public Ring ring() throws IOException {
             // No key is opened here, so that a feed that starts before its token waits for it.
@@ -105,11 +115,12 @@ public final class StandbyFeed {
       Objects.requireNonNull(held);
       while (ring.policy().custody().copies().contains(copy) && !ring.revokes(device)) {
         List<Long> seen = modified(watched);
+        String pauses = local.pauses();
         String problem = seal(local, Parties.require(ring, device), copy);
         report.write(problem, listener);
         ticker
             .after(problem.isEmpty() ? RENEWAL : RETRY)
-            .await(POLL, () -> !modified(watched).equals(seen));
+            .await(POLL, () -> !modified(watched).equals(seen) || !local.pauses().equals(pauses));
         ring = local.ring();
       }
     }

@@ -23,6 +23,7 @@ class StandbyFeedTest {
   private final FakeTicker ticker = new FakeTicker();
   private final FakeRing live = new FakeRing(HotRing.MADE, HotRing.RING, ticker);
   private final List<Long> seals = new ArrayList<>();
+  private String pauses = "";
   private Runnable duringSeal = () -> {};
 
   @TempDir private Path home;
@@ -35,6 +36,11 @@ class StandbyFeedTest {
   private long follow(String name) throws IOException, InterruptedException {
     StandbyFeed.Device device =
         new StandbyFeed.Device() {
+          @Override
+          public String pauses() {
+            return pauses;
+          }
+
           @Override
           public Ring ring() {
             live.refresh();
@@ -57,6 +63,13 @@ class StandbyFeedTest {
 
   private void change() {
     assertThat(shares.toFile().setLastModified(1000 * ticker.seconds())).isTrue();
+  }
+
+  @Test
+  void aPauseIsSealedAtOnce() {
+    ticker.in(7, () -> pauses = "one");
+    followFor(30);
+    assertThat(seals).containsExactly(0L, 7L);
   }
 
   @Test
