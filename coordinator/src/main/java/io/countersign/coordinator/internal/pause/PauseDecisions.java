@@ -51,6 +51,9 @@ record PauseDecisions(PauseRelay relay) {
     for (String id : resume.pauses()) {
       PauseBook.Entry entry = known.get(id);
       if (entry == null) {
+        if (resume.pauses().stream().anyMatch(known::containsKey)) {
+          continue; // A stolen device could list a pause and withdraw it, to fail each resumption.
+        }
         throw new EvidenceException(
             "pause:unknown", "there is no pause " + id + ": list the pauses again");
       }
