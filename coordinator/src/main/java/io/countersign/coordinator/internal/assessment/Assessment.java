@@ -46,7 +46,7 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
         new Parties(ring, facts.reports().map(Facts.Reports::status), signs.orElse(Signs.NONE))
             .all();
     List<Finding> findings = new ArrayList<>(RecordFindings.of(facts));
-    findings.addAll(PauseFindings.of(facts.pauses()));
+    findings.addAll(PauseFindings.of(ring, facts.pauses()));
     shares.map(PauseFindings::ofDevices).ifPresent(findings::addAll);
     // Before the rest, whose cures need valid cards.
     findings.addAll(ExpiryFindings.of(ring, facts.now(), shares));

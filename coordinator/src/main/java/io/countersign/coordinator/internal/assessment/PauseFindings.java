@@ -8,7 +8,11 @@ import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.internal.node.DeviceCondition;
 import io.countersign.protocol.internal.pause.Pause;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /**
  * Describes the pauses in force, for {@code status} and other commands. A pause stops signing: a
@@ -18,8 +22,17 @@ public final class PauseFindings {
   private PauseFindings() {}
 
   /** Returns a finding for each pause that no quorum has ended. */
-  public static List<Finding> of(List<PauseView> pauses) {
-    return inForce(pauses).stream().map(PauseFindings::finding).toList();
+  public static List<Finding> of(Ring ring, List<PauseView> pauses) {
+    Map<String, Optional<Step>> revocations = new HashMap<>();
+    List<Finding> findings = new ArrayList<>();
+    for (PauseView view : inForce(pauses)) {
+      findings.add(
+          finding(
+              view,
+              revocations.computeIfAbsent(
+                  view.person(), person -> new StolenCard(ring).revocation(person))));
+    }
+    return findings;
   }
 
   /** Returns the pauses that no quorum has ended. */
@@ -53,20 +66,19 @@ public final class PauseFindings {
         + (view.missing().isEmpty() ? "" : "; not acknowledged by " + Wording.list(view.missing()))
         + (view.resumedBy().isEmpty()
             ? ""
-            : "; " + Wording.list(view.resumedBy()) + " agreed to resume");
+            : "; " + Wording.list(view.resumedBy()) + " agreed to resume")
+        + (view.state().equals(PauseView.STOPPED) ? "; stopped on the coordinator's word" : "");
   }
 
-  private static Finding finding(PauseView view) {
+  private static Finding finding(PauseView view, Optional<Step> revocation) {
     Step resume =
         view.scope().equals(Pause.RING)
             ? Step.run("resume", "--all")
             : Step.run("resume", "--" + view.scope(), view.name());
-    return Finding.of(
-        FindingCause.PAUSED,
-        subject(view),
-        State.NEEDS_STEP,
-        text(view),
-        resume.approvedBy(resumers(view)).onlyIf("the danger is over"));
+    List<Step> cure = new ArrayList<>();
+    revocation.ifPresent(cure::add);
+    cure.add(resume.approvedBy(resumers(view)).onlyIf("the danger is over"));
+    return new Finding(FindingCause.PAUSED, subject(view), State.NEEDS_STEP, text(view), cure);
   }
 
   /** Returns a finding for each device that reports its operator's pause. */

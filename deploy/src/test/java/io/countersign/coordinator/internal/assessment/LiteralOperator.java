@@ -53,6 +53,9 @@ final class LiteralOperator {
   }
 
   private boolean holds(String condition, Node node) {
+    if (condition.matches("the card of \\S+ is stolen")) {
+      return false;
+    }
     return switch (condition) {
       case "", "the danger is over", "this lasts" -> true;
       case "it cannot go on",

@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
  * @param people their enrolment requests
  * @param type of the document key
  * @param bits of the RSA keys
+ * @param unlinked true to link the requester to nobody
  * @param version empty for a ring that release 0.4.0 can read
  */
 public record NewRingFile(
@@ -43,6 +44,7 @@ public record NewRingFile(
     KeyType adminType,
     int bits,
     int coordinators,
+    boolean unlinked,
     Optional<ChosenVersion> version) {
   private static final String HEADING = "No ring file was written";
   private static final String TEMPLATE =
@@ -133,7 +135,7 @@ public record NewRingFile(
 
   /** Two people need each other's approval and their own. */
   private String operator() throws IOException {
-    return version.isEmpty() || people.size() <= 2
+    return unlinked || version.isEmpty() || people.size() <= 2
         ? "operator"
         : "{ name = operator, person = %s }"
             .formatted(word(EnrolmentFile.read(people.get(0)).name()));

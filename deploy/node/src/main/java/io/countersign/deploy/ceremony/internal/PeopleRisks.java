@@ -49,6 +49,7 @@ public final class PeopleRisks {
                   .formatted(QUORUM, requester.name(), plan.ring())
               : "  THE RING ENDS, unless that requester has a backup, or 'countersign ring upgrade' was run");
     }
+    lines.addAll(theft(plan, people.size(), selfApproval));
     if (selfApproval && plan.v() >= ChosenVersion.V5.plan()) {
       lines.add(
           "warning: with only %d people, each counts for their own %s. With four, nobody does"
@@ -57,6 +58,33 @@ public final class PeopleRisks {
                   left < QUORUM
                       ? "requests"
                       : "changes of the ring, or one lost card would end it"));
+    }
+    return lines;
+  }
+
+  private static List<String> theft(Plan plan, int people, boolean selfApproval) {
+    boolean unlinked =
+        PlanAccess.of(plan).policy().requesters().stream().anyMatch(one -> one.person().isEmpty());
+    int left = people - 2;
+    int needed = selfApproval || unlinked ? QUORUM : QUORUM + 1;
+    String outcome;
+    if (left >= needed) {
+      outcome =
+          unlinked
+              ? "they revoke it from the requester's machine, where any two can also sign and change the ring"
+              : "they revoke it";
+    } else if (left == 0) {
+      outcome = "it can NEVER be revoked. Enrol more people";
+    } else {
+      outcome =
+          "its revocation can have to wait for that person, and with record version 6 it can KEEP THE RING PAUSED";
+    }
+    List<String> lines = new ArrayList<>();
+    lines.add("IF ONE CARD IS STOLEN WHILE ANOTHER PERSON IS AWAY");
+    lines.add("  people: left %d, needed %d; %s".formatted(left, needed, outcome));
+    if (left == QUORUM && left < needed) {
+      lines.add(
+          "  to avoid that, repeat this with --force and either a fifth person, or --unlinked-operator, which lets any two sign and change the ring");
     }
     return lines;
   }

@@ -94,6 +94,13 @@ public final class InitCommand implements Callable<Integer> {
               + " against losses until 'countersign ring upgrade'.")
   private boolean olderClients;
 
+  @Option(
+      names = "--unlinked-operator",
+      description =
+          "Link the requester operator to nobody. Two of four people can then revoke a stolen card,"
+              + " but any two can also sign and change the ring from its machine.")
+  private boolean unlinked;
+
   @Mixin private RecordVersionOption version = new RecordVersionOption();
 
   @Option(
@@ -154,6 +161,7 @@ public final class InitCommand implements Callable<Integer> {
                 adminType,
                 bits.orElse(3072),
                 coordinators,
+                unlinked,
                 olderClients
                     ? Optional.empty()
                     : Optional.of(version.chosen().orElse(ChosenVersion.DEFAULT)))

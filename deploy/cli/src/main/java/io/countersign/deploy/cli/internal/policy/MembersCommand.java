@@ -5,6 +5,7 @@ import io.countersign.admin.internal.policy.Overview;
 import io.countersign.admin.internal.policy.OverviewText;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.coordinator.internal.assessment.StolenCard;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.ProposerOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
@@ -33,6 +34,9 @@ public final class MembersCommand implements Callable<Integer> {
     try (Session session = who.open(options, Listener.SILENT)) {
       RecordSync.fetch(session);
       print(Overview.of(session.ring()), options);
+      if (!options.json()) {
+        new StolenCard(session.ring()).precaution().ifPresent(Console::say);
+      }
     }
     return ExitCode.DONE.code();
   }

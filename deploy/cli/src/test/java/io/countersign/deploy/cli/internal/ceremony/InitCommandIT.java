@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.internal.FirewallRules;
+import io.countersign.deploy.ceremony.internal.PeopleRisks;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.config.internal.Sites;
 import io.countersign.protocol.ceremony.Plan;
@@ -75,6 +76,18 @@ class InitCommandIT {
     assertThat(policy.selfApproval("swa")).isTrue();
     assertThat(PlanAccess.of(init(three + " --older-clients")).policy().requesters())
         .allMatch(one -> one.person().isEmpty());
+  }
+
+  @Test
+  void fourPeopleChooseWhetherTwoCanRevokeAStolenCard() throws Exception {
+    String four =
+        WHOLE + ",../docs/examples/people/anna.enrol,../docs/examples/people/alan.enrol --force";
+    assertThat(PeopleRisks.lines(init(four)))
+        .anyMatch(line -> line.contains("--unlinked-operator"));
+    Plan plan = init(four + " --unlinked-operator");
+    assertThat(PlanAccess.of(plan).policy().requester("operator").orElseThrow().person()).isEmpty();
+    assertThat(PeopleRisks.lines(plan))
+        .anyMatch(line -> line.contains("left 2, needed 2; they revoke it"));
   }
 
   @Test
