@@ -7,7 +7,10 @@ import io.countersign.device.internal.ledger.ConfigCommitment;
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.device.internal.reshare.Participant;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.internal.pause.PauseHandover;
+import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -16,6 +19,8 @@ import io.countersign.protocol.wire.Refusal;
 import io.countersign.protocol.wire.WireException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -39,6 +44,7 @@ final class ReshareRunner {
   private final Executor thread;
   private final VaultShares storage;
   private final Participant participant;
+  private final PauseHandover handover = new PauseHandover();
   private final AtomicLong waiting = new AtomicLong();
   private final AtomicBoolean cleaning = new AtomicBoolean();
 
@@ -77,7 +83,11 @@ final class ReshareRunner {
   }
 
   /** Queues a message. It always gets exactly one reply. */
-  void ask(String from, DeviceProtocol.Reshare carrier, ConfigCommitment promise) {
+  void ask(
+      String from,
+      DeviceProtocol.Reshare carrier,
+      ConfigCommitment promise,
+      List<SignedPause> pauses) {
     ReshareMessage message;
     try {
       message = ReshareMessage.of(carrier);
@@ -101,9 +111,14 @@ final class ReshareRunner {
               from,
               message instanceof ReshareMessage.AskPromise ask
                   ? promised(ask, promise)
-                  : withPromise(answer(message), promise));
+                  : withPromise(answer(message, pauses), promise));
           waiting.addAndGet(-bytes);
         });
+  }
+
+  /** Notes another device's receipt for a pause, for which a dealing may be waiting. */
+  void noteReceipt(String receipt, List<SignedPause> pauses) {
+    handover.note(receipt, pauses, setup.ring().snapshot());
   }
 
   private void reply(String to, ReshareMessage message) {
@@ -141,12 +156,24 @@ final class ReshareRunner {
     }
   }
 
-  private synchronized ReshareMessage answer(ReshareMessage message) {
+  private synchronized ReshareMessage answer(ReshareMessage message, List<SignedPause> pauses) {
     try {
       if (closed) {
         return Participant.declined(message, shut().orElseThrow(), 0);
       }
-      return participant.answer(message, setup.ring().snapshot(), setup.clock().instant());
+      Ring ring = setup.ring().snapshot();
+      Instant now = setup.clock().instant();
+      Optional<String> wait =
+          message instanceof ReshareMessage.Deal deal
+              ? ReshareOrder.pending(ring, now).stream()
+                  .filter(order -> order.id().equals(deal.order()))
+                  .findFirst()
+                  .flatMap(order -> handover.whyWait(order, deal.header().targets(), pauses))
+              : Optional.empty();
+      return wait.isPresent()
+          ? Participant.declined(
+              message, Refusal.of(Refusal.Code.NOT_READY, "reshare:paused", wait.get()), 0)
+          : participant.answer(message, ring, now);
     } catch (RuntimeException e) {
       LOG.error("{} failed in a resharing", setup.name(), e);
       Refusal failed = RefusalException.unexpected(setup.name(), e);

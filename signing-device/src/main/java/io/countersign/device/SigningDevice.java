@@ -36,6 +36,7 @@ import io.countersign.protocol.internal.node.DeviceToken;
 import io.countersign.protocol.internal.node.ExcerptMessage;
 import io.countersign.protocol.internal.node.RecordBacklog;
 import io.countersign.protocol.internal.node.RecordRange;
+import io.countersign.protocol.internal.pause.PauseMessage;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.internal.x509.CopyMessage;
 import io.countersign.protocol.log.LogEntry;
@@ -237,7 +238,8 @@ public final class SigningDevice {
   private Behavior<CoreMessage> onAsked(Asked asked) {
     front.tell(new DeviceFront.Taken(asked.from(), asked.bytes()));
     if (asked.message() instanceof DeviceProtocol.Reshare carrier) {
-      resharing.ask(asked.from(), carrier, state.ledger().promise());
+      resharing.ask(
+          asked.from(), carrier, state.ledger().promise(), state.ledger().pauses().inForce());
       return Behaviors.same();
     }
     if (asked.message() instanceof DeviceProtocol.Rehearse rehearse) {
@@ -285,6 +287,10 @@ public final class SigningDevice {
           front.tell(new DeviceFront.Answer(asked.from(), reply));
         })) {
       return Behaviors.same();
+    }
+    if (DeviceProtocol.enclosed(asked.message(), PauseMessage.class).orElse(null)
+        instanceof PauseMessage.Hold hold) {
+      resharing.noteReceipt(hold.voucher(), state.ledger().pauses().inForce());
     }
     if (asked.message() instanceof DeviceProtocol.Heads told) {
       setup.log().requireOwnHead(asked.from(), told.heads(), setup.self());

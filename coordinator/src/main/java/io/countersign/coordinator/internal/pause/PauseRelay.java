@@ -1,9 +1,12 @@
 package io.countersign.coordinator.internal.pause;
 
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.internal.pause.PauseHandover;
 import io.countersign.protocol.internal.pause.PauseMessage;
 import io.countersign.protocol.internal.pause.PauseReceipt;
 import io.countersign.protocol.internal.pause.Resume;
@@ -153,6 +156,7 @@ public final class PauseRelay {
       } else if (peer != null && peer.asked && reply instanceof PauseMessage.Pauses list) {
         peer.asked = false;
         onList(peer, list);
+        showNewHoldersReceipts(from, peer);
         forward(from, peer, PER_ROUND);
       }
     } catch (EvidenceException e) {
@@ -238,6 +242,27 @@ public final class PauseRelay {
               : hold(entry.signed(), peer);
       peer.due.put(entry.id(), now.plus(message.isPresent() ? RESEND : RECONSIDER));
       message.ifPresent(one -> send.accept(device, DeviceProtocol.enclose(one)));
+    }
+  }
+
+  /**
+   * Sends a dealer the receipts that {@link PauseHandover} needs, one for each holder and target.
+   */
+  private void showNewHoldersReceipts(String dealer, Peer peer) {
+    if (peer.shown.isEmpty()) {
+      return;
+    }
+    Set<List<String>> done = new HashSet<>();
+    for (ReshareOrder order : ReshareOrder.pending(ring, now())) {
+      for (SignedPause pause : peer.shown) {
+        for (KeyRecord.Device holder : PauseHandover.newHolders(order, pause.pause())) {
+          String receipt = receipts(pause.id(), /* ended= */ false).get(holder.name());
+          if (receipt != null && done.add(List.of(holder.name(), pause.pause().target()))) {
+            send.accept(
+                dealer, DeviceProtocol.enclose(new PauseMessage.Hold(pause.text(), receipt)));
+          }
+        }
+      }
     }
   }
 

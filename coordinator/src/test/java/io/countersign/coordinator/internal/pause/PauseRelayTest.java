@@ -6,11 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.coordinator.FakeDevice;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.internal.pause.PauseHandover;
 import io.countersign.protocol.internal.pause.PauseMessage;
 import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.testing.TestPauses;
 import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.time.NodeClock;
 import io.countersign.protocol.wire.DeviceProtocol;
@@ -268,6 +271,31 @@ class PauseRelayTest {
         .extracting(PauseView::state)
         .hasSize(41)
         .containsOnly(PauseView.RESUMED);
+  }
+
+  @Test
+  void aDealerWaitsUntilItIsShownTheNewHoldersReceipt() {
+    var holders =
+        ReshareOrder.holders(ring.configuration(), ring.key(TestRing.MAIN).orElseThrow().record());
+    people.take(ring, RingChange.of(ring).reshare(TestRing.MAIN, 2, holders.subList(0, 2)));
+    new TestResharing(made).commit(ring, TestRing.MAIN);
+    people.take(ring, RingChange.of(ring).reshare(TestRing.MAIN, 2, holders));
+    ReshareOrder order = ReshareOrder.pending(ring, TestRing.MAIN, Instant.now()).orElseThrow();
+    List<String> targets = List.of("device-1", "device-2", "device-3");
+    List<SignedPause> inForce = List.of(pause);
+    PauseHandover dealer = new PauseHandover();
+    dealer.note(TestPauses.receipt(made, "device-2", pause.id(), false), inForce, ring);
+    dealer.note(TestPauses.receipt(made, "device-3", pause.id(), true), inForce, ring);
+    assertThat(dealer.whyWait(order, targets, inForce)).isPresent();
+
+    settle("device-1", "device-2", "device-3");
+    settle();
+    for (PauseMessage message : sent) {
+      if (message instanceof PauseMessage.Hold hold) {
+        dealer.note(hold.voucher(), inForce, ring);
+      }
+    }
+    assertThat(dealer.whyWait(order, targets, inForce)).isEmpty();
   }
 
   @Test
