@@ -2,12 +2,14 @@ package io.countersign.coordinator.http;
 
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
+import akka.http.javadsl.model.AttributeKey;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.javadsl.Tcp.ServerBinding;
 import io.countersign.coordinator.CoordinatorCommand;
+import io.countersign.coordinator.http.internal.ApiPort;
 import io.countersign.coordinator.http.internal.Listener;
 import io.countersign.protocol.engine.AgreementKey;
 import java.net.InetAddress;
@@ -15,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -24,6 +27,10 @@ import scala.jdk.javaapi.DurationConverters;
 
 /** The coordinator's HTTP API {@code /v1}; see {@code docs/reference/api.md}. */
 public final class HttpApi {
+  /** Marks a standby's metrics, which it gives to anybody. */
+  private static final AttributeKey<Boolean> STANDBY =
+      AttributeKey.create("standby", Boolean.class);
+
   private HttpApi() {}
 
   /** An HTTP request handler: {@link #serving} or {@link #standingBy}. */
@@ -69,7 +76,7 @@ public final class HttpApi {
     List<String> path =
         request.method().equals(HttpMethods.GET) ? Routes.segments(request) : List.of();
     if (path.equals(List.of("v1", "metrics"))) {
-      return Metrics.response(Metrics.standby());
+      return Metrics.response(Metrics.standby()).addAttribute(STANDBY, true);
     }
     if (path.equals(List.of("v1", "formats")) && ClientIdentity.hasCertificate(request)) {
       return RecordRoutes.formats(Map.of(), Map.of(), /* subjects= */ false);
@@ -95,6 +102,16 @@ public final class HttpApi {
    */
   public static CompletionStage<ServerBinding> bind(
       ActorSystem<?> system, Supplier<Answers> now, HttpSetup setup) {
+    return bind(system, now, setup, Set.of());
+  }
+
+  /**
+   * Starts listening for direct callers and for those behind proxies that pass TLS through.
+   *
+   * @param proxies the addresses that may name their client with the PROXY protocol
+   */
+  public static CompletionStage<ServerBinding> bind(
+      ActorSystem<?> system, Supplier<Answers> now, HttpSetup setup, Set<InetAddress> proxies) {
     HttpSetup.Limits limits = setup.limits();
     return new Listener(
             system,
@@ -102,7 +119,9 @@ public final class HttpApi {
             Optional.of(setup.tls()),
             limits.connections(),
             limits.idle(),
-            new Service(now))
+            new Service(now),
+            new Listener.Fairness(
+                ApiPort.get(system).allowance(), proxies, "countersign.coordinator.api-dispatcher"))
         .bind(setup.host(), setup.port());
   }
 
@@ -119,6 +138,7 @@ public final class HttpApi {
           && (answer == null
               || answer.status().isFailure()
               || Routes.isPublic(request)
+              || answer.getAttribute(STANDBY).isPresent()
               || ReceiptRoutes.isDelivery(request)
               || (SealedRoutes.isSealed(request)
                   && answer.getAttribute(SealedRoutes.CARD).isEmpty()));

@@ -30,6 +30,7 @@ import akka.http.javadsl.model.StatusCodes;
 import akka.http.javadsl.server.Route;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.http.internal.Listener;
 import io.countersign.coordinator.http.internal.ResponseBudget;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.history.RequestHistory;
@@ -336,6 +337,7 @@ final class Routes {
 
   private Route authenticated(
       HttpRequest request, String caller, Accounting accounting, Supplier<Route> v1) {
+    Listener.proved(request);
     calls.callers().saw(caller);
     Route api = mapUnmatchedPath(Routes::withoutEmptySegments, () -> pathPrefix("v1", v1));
     return mapResponse(

@@ -10,6 +10,7 @@ import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
 import akka.http.scaladsl.model.IllegalUriException;
+import io.countersign.coordinator.http.internal.Listener;
 import io.countersign.coordinator.http.internal.ResponseBudget;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.internal.sealed.Answer;
@@ -74,7 +75,7 @@ final class SealedRoutes {
     if (!request.method().equals(HttpMethods.POST)) {
       throw Problem.methodNotAllowed("a sealed call is posted", List.of("POST"));
     }
-    return body(request).thenComposeAsync(body -> open(body.getData().toArray()), worker);
+    return body(request).thenComposeAsync(body -> open(request, body.getData().toArray()), worker);
   }
 
   private CompletionStage<HttpEntity.Strict> body(HttpRequest request) {
@@ -98,11 +99,12 @@ final class SealedRoutes {
         .whenComplete((body, failure) -> free.run());
   }
 
-  private CompletionStage<HttpResponse> open(byte[] sealed) {
+  private CompletionStage<HttpResponse> open(HttpRequest request, byte[] sealed) {
     CompletableFuture<String> card = new CompletableFuture<>();
     try {
       return recipient
-          .serve(sealed, (call, session) -> dispatch(call, card))
+          .serve(
+              sealed, (call, session) -> dispatch(Listener.within(request, requestOf(call)), card))
           .thenApply(answer -> respond(sealed, answer, card));
     } catch (SealedException e) {
       String detail = String.valueOf(e.getMessage());
@@ -115,9 +117,9 @@ final class SealedRoutes {
   /**
    * @param card is completed before the answer if the call was an approver's
    */
-  private CompletionStage<Answer> dispatch(Call call, CompletableFuture<String> card) {
+  private CompletionStage<Answer> dispatch(HttpRequest call, CompletableFuture<String> card) {
     return cards
-        .to(requestOf(call))
+        .to(call)
         .thenCompose(
             response -> {
               response.getAttribute(CARD).ifPresent(card::complete);

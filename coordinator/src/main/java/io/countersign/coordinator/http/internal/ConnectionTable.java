@@ -1,6 +1,5 @@
 package io.countersign.coordinator.http.internal;
 
-import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -31,24 +30,20 @@ final class ConnectionTable {
 
   /** One connection and its remote address. Compared by identity. */
   static final class Caller {
-    private final InetAddress from;
+    private Origin from;
     private final Runnable end;
     private boolean handshaking;
 
     /**
      * @param end closes the connection immediately
      */
-    Caller(InetAddress from, Runnable end) {
+    Caller(Origin from, Runnable end) {
       this.from = from;
       this.end = end;
     }
-
-    InetAddress from() {
-      return from;
-    }
   }
 
-  private record Group(InetAddress from, boolean handshaking) {}
+  private record Group(Origin from, boolean handshaking) {}
 
   ConnectionTable(int most) {
     this.most = most;
@@ -60,7 +55,7 @@ final class ConnectionTable {
     synchronized (this) {
       silent.add(caller);
       while (silent.size() > Math.max(1, most / PARTS)) {
-        over.add(first(largestGroup(silent)));
+        over.add(first(largestGroup(largerSide(silent))));
         silent.removeAll(over);
       }
       if (silent.size() + idle.size() + asking.size() > most) {
@@ -70,7 +65,12 @@ final class ConnectionTable {
     over.forEach(old -> old.end.run());
   }
 
-  /** Notes that the connection's first byte arrived. */
+  /** Notes the connection's origin, once it is known whether a proxy has named one. */
+  synchronized void identified(Caller caller, Origin origin) {
+    caller.from = origin;
+  }
+
+  /** Notes that the connection's handshake has begun. */
   synchronized void handshakeStarted(Caller caller) {
     caller.handshaking = true;
   }
@@ -103,8 +103,15 @@ final class ConnectionTable {
     }
   }
 
+  /** Returns the proxied or the direct connections, so that neither can displace the other. */
+  private static List<Caller> largerSide(Set<Caller> callers) {
+    boolean proxied =
+        2 * callers.stream().filter(one -> one.from.proxied()).count() >= callers.size();
+    return callers.stream().filter(one -> one.from.proxied() == proxied).toList();
+  }
+
   /** Returns the largest group of connections. */
-  private static Set<Caller> largestGroup(Set<Caller> callers) {
+  private static Set<Caller> largestGroup(List<Caller> callers) {
     Map<Group, Set<Caller>> groups = new LinkedHashMap<>();
     Set<Caller> most = Set.of();
     for (Caller caller : callers) {

@@ -2,10 +2,13 @@ package io.countersign.coordinator.http.internal;
 
 import akka.NotUsed;
 import akka.actor.ClassicActorSystemProvider;
+import akka.dispatch.Dispatchers;
 import akka.http.javadsl.Http;
+import akka.http.javadsl.model.AttributeKey;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
+import akka.stream.ActorAttributes;
 import akka.stream.KillSwitches;
 import akka.stream.Materializer;
 import akka.stream.SharedKillSwitch;
@@ -25,10 +28,14 @@ import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
+import scala.jdk.javaapi.DurationConverters;
 
 /**
  * TCP listener of an HTTP server. Akka HTTP's own listener stops accepting at its connection limit,
@@ -36,17 +43,32 @@ import org.jspecify.annotations.Nullable;
  * ({@link ConnectionTable}) below the TLS layer, without the peer's cooperation.
  *
  * <p>Connections are accepted one after another, so accepting must be cheap: a connection gets its
- * TLS engine and HTTP parser only when its first byte arrives, and on its own stream's thread.
+ * TLS engine and HTTP parser only when its first byte has arrived and the {@link Allowance} gives
+ * it a turn, and on its own stream's thread.
  */
 public final class Listener {
   /** Linux's own limit. A client that finds the backlog full waits a second before it retries. */
   private static final int BACKLOG = 4096;
 
+  private static final Duration TICK = Duration.ofMillis(100);
+  private static final AttributeKey<Runnable> PROOF = AttributeKey.create("proof", Runnable.class);
+
+  /**
+   * The treatment of callers who have not proved their credentials.
+   *
+   * @param proxies the addresses whose PROXY headers are believed
+   * @param dispatcher runs TLS, the parser and the start of each call
+   */
+  public record Fairness(Allowance allowance, Set<InetAddress> proxies, String dispatcher) {}
+
   /** The application behind a listener. */
   public interface Service {
     CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller);
 
-    /** Returns true if the exchange did not show that the caller is known. */
+    /**
+     * Returns true if the exchange did not show that the caller is known. It is also asked when the
+     * request arrives, without an answer.
+     */
     boolean isStranger(HttpRequest request, @Nullable HttpResponse answer);
   }
 
@@ -59,6 +81,29 @@ public final class Listener {
 
   private final Materializer materializer;
   private final ConnectionTable callers;
+  private final Fairness fairness;
+  private final AtomicBoolean ticking = new AtomicBoolean();
+
+  /** Creates a listener that delays nobody. */
+  public Listener(
+      ClassicActorSystemProvider system,
+      ServerSettings settings,
+      Optional<Supplier<SSLEngine>> tls,
+      int connections,
+      Duration idle,
+      Service service) {
+    this(
+        system,
+        settings,
+        tls,
+        connections,
+        idle,
+        service,
+        new Fairness(
+            new Allowance(Allowance.Rate.UNLIMITED, System::nanoTime),
+            Set.of(),
+            Dispatchers.DefaultDispatcherId()));
+  }
 
   /**
    * @param tls creates server engines; empty for plain HTTP
@@ -70,7 +115,9 @@ public final class Listener {
       Optional<Supplier<SSLEngine>> tls,
       int connections,
       Duration idle,
-      Service service) {
+      Service service,
+      Fairness fairness) {
+    this.fairness = fairness;
     this.system = system;
     this.idle = idle;
     this.service = service;
@@ -80,6 +127,16 @@ public final class Listener {
         Http.get(system).serverLayer(settings).atop(framingGuard(settings)).atop(transport);
     this.materializer = Materializer.createMaterializer(system);
     this.callers = new ConnectionTable(connections);
+  }
+
+  /** Notes that the request's credentials are valid, before an upload or a long wait. */
+  public static void proved(HttpRequest request) {
+    request.getAttribute(PROOF).ifPresent(Runnable::run);
+  }
+
+  /** Returns a request that came inside another, so that its proof counts for the connection. */
+  public static HttpRequest within(HttpRequest outer, HttpRequest inner) {
+    return inner.addAttribute(PROOF, () -> proved(outer));
   }
 
   /** Returns a layer that gives each connection its own {@link RequestFraming}. */
@@ -113,30 +170,35 @@ public final class Listener {
     return Tcp.get(system.classicSystem())
         .bind(host, port, BACKLOG, List.of(), /* halfClose= */ false, Optional.empty())
         .to(Sink.foreach(this::serve))
+        .addAttributes(ActorAttributes.dispatcher(fairness.dispatcher()))
         .run(materializer);
   }
 
   private void serve(Tcp.IncomingConnection connection) {
     SharedKillSwitch end = KillSwitches.shared("connection");
+    InetAddress peer = connection.remoteAddress().getAddress();
+    boolean fromProxy = fairness.proxies().contains(peer);
     // Abort, because a graceful shutdown would wait for a client that does not read.
     ConnectionTable.Caller caller =
         new ConnectionTable.Caller(
-            connection.remoteAddress().getAddress(), () -> end.abort(new EvictedException()));
+            Origin.of(peer, fromProxy), () -> end.abort(new EvictedException()));
     callers.accepted(caller);
+    Connection served = new Connection(caller, peer);
     BidiFlow<ByteString, ByteString, ByteString, ByteString, NotUsed> ending =
         BidiFlow.fromFlows(
             Flow.of(ByteString.class)
                 .via(end.flow())
                 .watchTermination(
                     (unused, done) -> {
-                      done.whenComplete((a, failure) -> callers.closed(caller));
+                      done.whenComplete((a, failure) -> served.close());
                       return NotUsed.getInstance();
                     }),
             Flow.of(ByteString.class).via(end.flow()));
     BidiFlow.<ByteString, ByteString>bidirectionalIdleTimeout(idle)
         .atop(ending)
         .join(connection.flow())
-        .join(Flow.lazyFlow(() -> onFirstByte(caller)))
+        .join(Flow.fromGraph(new Entrance(fromProxy, served)).via(Flow.lazyFlow(served::http)))
+        .addAttributes(ActorAttributes.dispatcher(fairness.dispatcher()))
         .run(materializer);
   }
 
@@ -149,22 +211,88 @@ public final class Listener {
     }
   }
 
-  private Flow<ByteString, ByteString, NotUsed> onFirstByte(ConnectionTable.Caller caller) {
-    callers.handshakeStarted(caller);
-    return Flow.of(HttpRequest.class).mapAsync(1, request -> answer(request, caller)).join(layers);
+  /** Gives out turns for as long as connections wait, so that an idle listener needs no timer. */
+  private void tick() {
+    if (fairness.allowance().hasWaiting() && ticking.compareAndSet(false, true)) {
+      var unused =
+          materializer.scheduleOnce(
+              DurationConverters.toScala(TICK),
+              () -> {
+                ticking.set(false);
+                fairness.allowance().admit();
+                tick();
+              });
+    }
   }
 
-  private CompletionStage<HttpResponse> answer(HttpRequest request, ConnectionTable.Caller caller) {
-    callers.requestArrived(caller);
-    return service
-        .answer(request, caller.from())
-        .whenComplete(
-            (answer, failure) -> {
-              if (service.isStranger(request, answer)) {
-                callers.answeredStranger(caller);
-              } else {
-                callers.answered(caller);
-              }
-            });
+  private CompletableFuture<Boolean> awaited(CompletableFuture<Boolean> turn) {
+    if (!turn.isDone()) {
+      tick();
+    }
+    return turn;
+  }
+
+  /** Serves one connection, and accounts for it in the table and the allowance. */
+  private final class Connection implements Entrance.Gate {
+    private final ConnectionTable.Caller caller;
+    private volatile InetAddress from;
+    private volatile Allowance.Ticket ticket;
+
+    Connection(ConnectionTable.Caller caller, InetAddress peer) {
+      this.caller = caller;
+      this.from = peer;
+      this.ticket = fairness.allowance().open(Origin.of(peer, false));
+    }
+
+    @Override
+    public void identify(ProxyHeader header) {
+      InetAddress client = header.client().orElse(from);
+      Origin origin = Origin.of(client, header.length() > 0);
+      from = client;
+      ticket = fairness.allowance().open(origin);
+      callers.identified(caller, origin);
+    }
+
+    @Override
+    public CompletableFuture<Boolean> read(int bytes) {
+      return awaited(ticket.read(bytes));
+    }
+
+    Flow<ByteString, ByteString, NotUsed> http() {
+      callers.handshakeStarted(caller);
+      return Flow.of(HttpRequest.class).mapAsync(1, this::inTurn).join(layers);
+    }
+
+    private CompletionStage<HttpResponse> inTurn(HttpRequest request) {
+      if (!service.isStranger(request, null)) {
+        ticket.proved();
+      }
+      CompletableFuture<Boolean> turn = awaited(ticket.call());
+      return turn.isDone()
+          ? answer(request)
+          : turn.thenComposeAsync(
+              given -> answer(request),
+              system.classicSystem().dispatchers().lookup(fairness.dispatcher()));
+    }
+
+    private CompletionStage<HttpResponse> answer(HttpRequest request) {
+      callers.requestArrived(caller);
+      return service
+          .answer(request.addAttribute(PROOF, ticket::proved), from)
+          .whenComplete(
+              (answer, failure) -> {
+                if (service.isStranger(request, answer)) {
+                  callers.answeredStranger(caller);
+                } else {
+                  ticket.proved();
+                  callers.answered(caller);
+                }
+              });
+    }
+
+    void close() {
+      ticket.close();
+      callers.closed(caller);
+    }
   }
 }

@@ -19,6 +19,10 @@ class ConnectionTableTest {
   }
 
   private ConnectionTable.Caller comes(int number, InetAddress from) {
+    return comes(number, Origin.of(from, false));
+  }
+
+  private ConnectionTable.Caller comes(int number, Origin from) {
     ConnectionTable.Caller caller = new ConnectionTable.Caller(from, () -> ended.add(number));
     callers.accepted(caller);
     return caller;
@@ -28,6 +32,15 @@ class ConnectionTableTest {
     ConnectionTable.Caller caller = comes(number);
     callers.requestArrived(caller);
     return caller;
+  }
+
+  @Test
+  void manyAddressesBehindAProxyDoNotEvictADirectCaller() {
+    comes(1);
+    for (int i = 2; i < 100; i++) {
+      comes(i, new Origin("192.0.2." + i, true));
+    }
+    assertThat(ended).hasSize(97).doesNotContain(1);
   }
 
   @Test
@@ -92,13 +105,12 @@ class ConnectionTableTest {
   void strangersWhoWereAnsweredEvictOnlyEachOther() {
     ConnectionTable small = new ConnectionTable(4);
     AtomicInteger evictions = new AtomicInteger();
-    var member =
-        new ConnectionTable.Caller(InetAddress.getLoopbackAddress(), evictions::incrementAndGet);
+    var member = new ConnectionTable.Caller(new Origin("a", false), evictions::incrementAndGet);
     small.accepted(member);
     small.requestArrived(member);
     small.answered(member);
     for (int i = 0; i < 10; i++) {
-      var stranger = new ConnectionTable.Caller(InetAddress.getLoopbackAddress(), () -> {});
+      var stranger = new ConnectionTable.Caller(new Origin("a", false), () -> {});
       small.accepted(stranger);
       small.requestArrived(stranger);
       small.answeredStranger(stranger);

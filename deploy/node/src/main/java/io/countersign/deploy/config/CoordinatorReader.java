@@ -4,12 +4,17 @@ import io.countersign.coordinator.Scheduling;
 import io.countersign.coordinator.shared.Database;
 import io.countersign.deploy.config.NodeConfig.CoordinatorPart;
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.protocol.evidence.Name;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.bouncycastle.util.IPAddress;
 
 /** Reads the {@code coordinator} block of a {@code node.conf}. */
 final class CoordinatorReader {
@@ -25,9 +30,32 @@ final class CoordinatorReader {
             deadline(fields),
             database("coordinator", fields, problems),
             scheduling(fields, problems),
-            fields.oneOf("tokens", "off", List.of("on", "off")).equals("on"));
+            fields.oneOf("tokens", "off", List.of("on", "off")).equals("on"),
+            proxies(fields, problems));
     fields.close();
     return part;
+  }
+
+  private static Set<InetAddress> proxies(HoconFields fields, Problems problems) {
+    Set<InetAddress> proxies = new HashSet<>();
+    for (String text : fields.has("proxies") ? fields.texts("proxies") : List.<String>of()) {
+      literal(text)
+          .ifPresentOrElse(
+              proxies::add,
+              () ->
+                  problems.add(
+                      "coordinator.proxies must list IP addresses, without a port or prefix length, got '%s'"
+                          .formatted(Name.printable(text))));
+    }
+    return Set.copyOf(proxies);
+  }
+
+  private static Optional<InetAddress> literal(String text) {
+    try {
+      return IPAddress.isValid(text) ? Optional.of(InetAddress.getByName(text)) : Optional.empty();
+    } catch (UnknownHostException e) {
+      return Optional.empty();
+    }
   }
 
   private static Duration deadline(HoconFields fields) {

@@ -14,12 +14,14 @@ import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.guard.Beat;
 import io.countersign.protocol.guard.SatelliteOperators;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.net.InetAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiFunction;
 
@@ -383,6 +385,7 @@ public record NodeConfig(
    * @param database shared with the other coordinators; replaces the embedded journal
    * @param scheduling priorities of requests and preferred devices
    * @param tokens true if clients without a certificate may use an access token
+   * @param proxies the addresses that may name their client with the PROXY protocol
    */
   public record CoordinatorPart(
       Endpoint api,
@@ -390,8 +393,20 @@ public record NodeConfig(
       Duration voteDeadline,
       Optional<DatabasePart> database,
       Scheduling scheduling,
-      boolean tokens)
-      implements Part {}
+      boolean tokens,
+      Set<InetAddress> proxies)
+      implements Part {
+    /** Creates the settings of a coordinator without proxies. */
+    public CoordinatorPart(
+        Endpoint api,
+        Path journal,
+        Duration voteDeadline,
+        Optional<DatabasePart> database,
+        Scheduling scheduling,
+        boolean tokens) {
+      this(api, journal, voteDeadline, database, scheduling, tokens, Set.of());
+    }
+  }
 
   /**
    * A PostgreSQL database.

@@ -356,7 +356,7 @@ final class CoordinatorPart implements NodePart {
     return Behaviors.setup(
         context -> {
           context.pipeToSelf(
-              HttpApi.bind(context.getSystem(), () -> api.answers, http()),
+              HttpApi.bind(context.getSystem(), () -> api.answers, http(), config.proxies()),
               (binding, failure) -> new Bound(binding, failure));
           return Behaviors.receive(Object.class)
               .onMessage(

@@ -59,7 +59,8 @@ public final class Moves {
           coordinator.voteDeadline(),
           coordinator.database(),
           coordinator.scheduling(),
-          coordinator.tokens());
+          coordinator.tokens(),
+          coordinator.proxies());
     }
     if (part instanceof NodeConfig.AgentsPart agents) {
       return new NodeConfig.AgentsPart(
