@@ -7,6 +7,7 @@ import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.TokenView;
+import io.countersign.coordinator.http.internal.ApiPort;
 import io.countersign.coordinator.internal.assessment.AuthorityFacts;
 import io.countersign.coordinator.internal.assessment.Cures;
 import io.countersign.coordinator.internal.assessment.DatabaseView;
@@ -183,7 +184,11 @@ final class FactFinder {
   Signs signs() {
     Signs probed = SignWatch.get(asker.system()).signs();
     Signs known =
-        new Signs(callers.signs(setup.ring()).signs(), probed.deviceTokens()).with(probed.signs());
+        new Signs(
+                callers.signs(setup.ring()).signs(),
+                probed.deviceTokens(),
+                ApiPort.get(asker.system()).allowance().flood().stream().toList())
+            .with(probed.signs());
     return Duration.ofSeconds(asker.system().uptime()).compareTo(RECONNECTING) < 0
             && !Cures.isLocal(setup.ring())
         ? known.with(List.of(new Sign(setup.coordinator(), Sign.STARTING, 0, "")))

@@ -63,6 +63,7 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
       new SiteFindings(ring, orders).explain(findings);
     }
     facts.reports().map(ArchiveFindings::of).ifPresent(findings::addAll);
+    facts.reports().map(FloodFindings::of).ifPresent(findings::addAll);
     findings.addAll(AuthorityFindings.of(facts.authorities(), facts.now(), Cures.hasSites(ring)));
     findings.addAll(IssuerFindings.of(facts.issuers()));
     facts

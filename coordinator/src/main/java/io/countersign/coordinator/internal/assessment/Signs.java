@@ -15,18 +15,24 @@ import java.util.stream.Stream;
  * Signs of life: the last observed states of the parties that {@code GET /v1/status} leaves out;
  * the JSON of {@code GET /v1/signs}.
  */
-public record Signs(List<Sign> signs, List<DeviceToken> deviceTokens) {
+public record Signs(List<Sign> signs, List<DeviceToken> deviceTokens, List<Flood> floods) {
   public static final Signs NONE = new Signs(List.of());
 
   public Signs(List<Sign> signs) {
     this(signs, List.of());
   }
 
-  /** Earlier releases send no {@code deviceTokens}. */
+  public Signs(List<Sign> signs, List<DeviceToken> deviceTokens) {
+    this(signs, deviceTokens, List.of());
+  }
+
+  /** Earlier releases send no {@code deviceTokens} or {@code floods}. */
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static Signs read(JsonNode json) {
     return new Signs(
-        list(json.path("signs"), Sign.class), list(json.path("deviceTokens"), DeviceToken.class));
+        list(json.path("signs"), Sign.class),
+        list(json.path("deviceTokens"), DeviceToken.class),
+        list(json.path("floods"), Flood.class));
   }
 
   private static <T> List<T> list(JsonNode array, Class<T> type) {
@@ -41,7 +47,8 @@ public record Signs(List<Sign> signs, List<DeviceToken> deviceTokens) {
     return new Signs(
         Stream.concat(signs.stream().filter(one -> !names.contains(one.name())), better.stream())
             .toList(),
-        deviceTokens);
+        deviceTokens,
+        floods);
   }
 
   Optional<Sign> of(String name) {

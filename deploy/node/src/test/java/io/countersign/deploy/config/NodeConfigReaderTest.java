@@ -364,6 +364,17 @@ class NodeConfigReaderTest {
   }
 
   @Test
+  void takesOnlyAddressesAsProxies() throws IOException {
+    assertThat(
+            refusal(
+                    coordinator(
+                        ", proxies = [\"192.0.2.1\", \"::1\", localhost, \"192.0.2.0/24\", \"192.0.2.1:443\"]"))
+                .problems())
+        .filteredOn(p -> p.contains("coordinator.proxies"))
+        .hasSize(3);
+  }
+
+  @Test
   void refusesIncludes() throws IOException {
     assertThat(refusal("include \"other.conf\"\n" + GOOD).getMessage()).contains("include");
   }
