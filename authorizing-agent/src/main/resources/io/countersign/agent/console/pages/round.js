@@ -62,6 +62,7 @@ export async function previousRound(session, inbox, { after, previous, parts }, 
     warnings,
     element: card('Previous round', h('p', {}, 'The requester says that this follows release ', h('code', {}, after.slice(0, 12)),
       previous && [': ', h('a', { href: `#/timeline/${previous.parts[0].id}` }, safeText(releaseTitle(previous))), `, with ${keysOf(previous.parts)}`], '.'),
+    signed.length > 0 && h('p', {}, 'The coordinator says that its files were signed. Their signatures are not checked here.'),
     hidden.length > 0 && notice('info', `The coordinator does not show you that round for ${keysOf(hidden)}`, 'Its files may not have been signed.'), lists),
     /** Checks the lists among the approver's files. Several choices add up. @param {File[]} files @param {import('../core/digest.js').Watch} watch */
     async compare(files, watch) {

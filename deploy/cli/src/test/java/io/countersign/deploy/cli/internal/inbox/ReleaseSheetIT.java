@@ -426,6 +426,7 @@ class ReleaseSheetIT {
         .contains(
             "after     release " + after + ": files from",
             "not completed",
+            "the coordinator says that it completed for key main",
             "checksums 1 of 5 lines")
         .contains("line 2 is not", "line 3 is not", "line 4 is not", "line 5 is not")
         .doesNotContain("does not show you");
