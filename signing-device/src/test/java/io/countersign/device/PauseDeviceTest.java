@@ -17,6 +17,7 @@ import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.pause.PauseMessage;
 import io.countersign.protocol.internal.pause.PauseReceipt;
+import io.countersign.protocol.internal.pause.Repair;
 import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.log.LogEntry;
@@ -347,7 +348,7 @@ class PauseDeviceTest {
   }
 
   @Test
-  void theCutoffSparesASingleRequestAndAGrantWithinTheClockSkew() {
+  void theCutoffEndsAHiddenRequestAndSparesAGrantWithinTheClockSkew() {
     end(pauses.resume("ada", pause), pauses.resume("bo", pause));
     Instant cutoff = Bench.NOW.minusSeconds(SignedRequest.CLOCK_SKEW_SECONDS);
     TestMandates before = new TestMandates(Bench.TEST_RING, cutoff.minusSeconds(1));
@@ -355,7 +356,22 @@ class PauseDeviceTest {
 
     assertEnded(prepareUse(before.grant(5)));
     device.ask(prepareUse(new TestMandates(Bench.TEST_RING, cutoff).grant(5)), Voted.class);
-    device.ask(prepare(attempt(before.parent(TestRing.MAIN, "document", file)), file), Voted.class);
+    assertEnded(prepare(attempt(before.parent(TestRing.MAIN, "document", file)), file));
+  }
+
+  @Test
+  void anEndedGrantRevokesNothing() {
+    SignedRequest grant = MAKE.grant(5).parent();
+    SignedRequest crl = MAKE.parent(TestRing.MAIN, "crl", TestMandates.content("a"));
+    Pauses held =
+        AttemptLedger.EMPTY.pauses().with(new Pauses.Known(pause, false, Set.of(), 0, Set.of()));
+    Pauses ended = held.with(new Pauses.Known(pause, true, Set.of(), Long.MAX_VALUE, Set.of()));
+
+    held.requireNone(crl.request(), grant.id(), grant.request(), Repair.REVOCATION);
+    ended.requireNone(crl.request(), crl.id(), crl.request(), Repair.REVOCATION);
+    assertThatThrownBy(
+            () -> ended.requireNone(crl.request(), grant.id(), grant.request(), Repair.REVOCATION))
+        .hasMessageContaining("were ended");
   }
 
   private void assertEnded(DeviceProtocol message) {

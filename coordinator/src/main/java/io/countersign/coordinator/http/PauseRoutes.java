@@ -38,7 +38,16 @@ record PauseRoutes(Asker asker, BodyReader bodies, AgentCalls calls) {
                         CompletableFuture.completedFuture(
                             list(calls.caller(request, Optional.empty()))))),
         pathEnd(() -> change(request, card, board()::pause)),
+        path("requests", () -> onGet(() -> CompletableFuture.completedFuture(held(request)))),
         path("resume", () -> change(request, card, board()::resume)));
+  }
+
+  private HttpResponse held(HttpRequest request) {
+    return Routes.ok(
+        board()
+            .held(calls.caller(request, Optional.empty()), request.getUri().query().get("pause"))
+            .orElseThrow(
+                () -> Problem.busy("the open requests are being read", Replies.RETRY_AFTER)));
   }
 
   private Route change(

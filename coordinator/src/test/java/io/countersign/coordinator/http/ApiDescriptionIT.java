@@ -339,6 +339,7 @@ class ApiDescriptionIT {
           return api.call(people, "ada", "/v1/inbox/pauses", paused.get(0).text());
         });
     calls.put("pauses", () -> api.send("/v1/pauses", "", ""));
+    calls.put("heldRequests", () -> api.call(people, "bo", "/v1/inbox/pauses/requests", ""));
     calls.put("showPausesToAgent", () -> api.call(people, "bo", "/v1/inbox/pauses", ""));
     calls.put(
         "resume",

@@ -88,6 +88,9 @@ class PauseApiIT {
     assertThat(await(PauseView.STOPPED).get("waiting").findValuesAsText("id"))
         .hasSize(3)
         .startsWith(grant.parent().id().hex());
+    JsonNode held = json(call("bo", PAUSES + "/requests?pause=" + pause.id(), "")).get("requests");
+    assertThat(held.findValuesAsText("request")).hasSize(3).startsWith(grant.parent().jws().text());
+    assertThat(held.findValuesAsText("grant")).containsExactly(grant.content().hex(), "", "");
 
     restart();
     assertThat(await(PauseView.STOPPED).get("resumedBy")).hasSize(1);

@@ -1,20 +1,21 @@
 // Signs, submits and lists pauses for the web console, in the formats of Pause.java, Resume.java and PauseReceipt.java. A pause
 // is one person's signed order to stop signing, until a quorum agrees to resume. Each signing device confirms it with a signed
 // receipt.
-import { hex, random, sha256 } from './bytes.js';
-import { CheckFailed, check } from './errors.js';
+import { fromHex, hex, isHex, random, sha256 } from './bytes.js';
+import { CallFailed, CheckFailed, check, ifWellFormed } from './errors.js';
 import { readJson } from './json.js';
 import { parseJws, signJws, verifyJws } from './jws.js';
-import { normalizeRemark, requireRemark } from './request.js';
+import { normalizeRemark, requireRemark, verifyContent, verifyRequest } from './request.js';
 import { ADMIN_KEY } from './ring.js';
 
 /** @import {Person} from './rehearsal.js' */
 /** @import {Ring} from './ring.js' */
 /** @typedef {{scope: string, name: string}} Target */
-/** @typedef {{id: string, key: string, requester: string, purpose: string, name: string}} Waiting */
+/** @typedef {{id: string, purpose: string}} Waiting */
+/** @typedef {{id: string, request: string, grant: string}} Held as HeldRequests.java */
 /**
  * A pause in force. The last three fields are the coordinator's word.
- * @typedef {Target & {id: string, person: string, reason: string, issued: number, acknowledged: string[], stopped: boolean,
+ * @typedef {Target & {id: string, person: string, reason: string, issued: number, verified: boolean, acknowledged: string[], stopped: boolean,
  *   resumers: string[], resumedBy: string[], waiting: Waiting[]}} Pause
  */
 
@@ -67,13 +68,16 @@ async function signerOf(ring, id, text) {
 
 /** @param {Ring} ring @param {Pause & {pause: string, receipts: string[]}} view @returns {Promise<Pause>} */
 async function read(ring, { pause, receipts, resumers, resumedBy, waiting }) {
-  const { payload } = parseJws(pause, 'pause', 4096);
+  const jws = parseJws(pause, 'pause', 4096);
+  const { payload } = jws;
   const signed = readJson('pause', payload, PAUSE);
   const id = hex(await sha256(payload));
   const acknowledged = [...new Set((await Promise.all(receipts.map((text) => signerOf(ring, id, text)))).flat())].sort();
   const stopped = acknowledged.length > 0 && keysOf(ring, signed).every(({ devices, threshold }) =>
     devices.filter(({ name }) => !acknowledged.includes(name) && !ring.revokes(name)).length < threshold);
-  return { ...signed, id, acknowledged, stopped, resumers, resumedBy, waiting };
+  const card = ring.agent(signed.person);
+  const verified = Boolean(card && signed.ring === ring.genesis && await ifWellFormed(() => verifyJws(jws, card.key, 'pause').then(() => true)));
+  return { ...signed, id, verified, acknowledged, stopped, resumers, resumedBy, waiting };
 }
 
 /** Lists the pauses that no quorum has ended. @param {Person} person */
@@ -95,10 +99,57 @@ export async function submitPause(person, { scope, name }, typed) {
   return hex(await sha256(parseJws(text, 'pause', 4096).payload));
 }
 
-/** Agrees to end the pauses of one target. @param {Person} person @param {Pause[]} pauses @param {string[]} keep the requests that go on */
-export async function submitResume({ ring, card, calls }, pauses, keep) {
+/** Names the requesters that may revoke during a pause without people. Unlike Revokers.java, it counts any machine. @param {Ring} ring @param {Target} target */
+export function revokersOf(ring, target) {
+  if (target.scope === 'requester') return [];
+  const machines = ring.agents.filter((at) => !at.revoked && !ring.policy.people.some(({ name }) => name === at.name));
+  const keys = keysOf(ring, target).filter(({ name, purpose }) =>
+    purpose.split(',').some((one) => ['crl', 'ocsp'].includes(one) || (one === 'document' && machines.some((at) => at.keys.includes(name)))));
+  return ring.parties().filter(({ role, revoked }) => !revoked && ['requester', 'service'].includes(role)).map(({ name }) => name)
+    .filter((name) => keys.some((key) => ring.policy.requesters.find((one) => one.name === name)?.keys.includes(key.name) ?? true));
+}
+
+/** Fetches the requests one by one, for a coordinator of 0.6.0. @param {Person} person @param {Pause[]} pauses */
+async function heldInInbox({ calls }, pauses) {
+  const purposes = new Map(pauses.flatMap(({ waiting }) => waiting).filter(({ id }) => isHex(id, 32)).map(({ id, purpose }) => [id, purpose]));
+  const requests = [];
+  for (const [id, purpose] of [...purposes].slice(0, MAX_REQUESTS)) {
+    try {
+      const { request } = await calls.json(`/v1/inbox/${id}`);
+      requests.push({ id, request, grant: purpose === 'grant' ? hex(await calls.bytes(`/v1/inbox/${id}/content`)) : '' });
+    } catch (e) {
+      if (!(e instanceof CallFailed) || ![403, 404, 422].includes(e.status)) throw e;
+      requests.push({ id, request: '', grant: '' });
+    }
+  }
+  return { requests };
+}
+
+/** @param {Ring} ring @param {Held} held */
+async function describe(ring, held) {
+  const { id, request } = await verifyRequest(ring, held.id, held.request);
+  const grant = request.purpose === 'grant' && (await verifyContent(request, fromHex(held.grant))).grant;
+  const terms = grant ? `, up to ${grant.count} signatures (${grant.purposes.join(', ')})` : '';
+  return `${request.purpose} ${id.slice(0, 12)} of ${request.requester}, key ${request.key}${terms}: ${request.name}`;
+}
+
+/**
+ * Lists the requests that end with the pauses of one target, or with all. Only a verified request has a description.
+ * @param {Person} person @param {Pause[]} pauses
+ */
+export async function heldBy(person, pauses) {
+  const body = await person.calls.find(`${TARGET}/requests${new Set(pauses.map(inWords)).size === 1 ? `?pause=${pauses[0].id}` : ''}`);
+  /** @type {{requests: Held[], unlisted?: number}} */
+  const { requests, unlisted } = body ? readJson('api', body) : await heldInInbox(person, pauses);
+  const items = await Promise.all(requests.filter(({ id }) => isHex(id, 32)).slice(0, MAX_REQUESTS).map(async (one) =>
+    ({ id: one.id, description: await ifWellFormed(() => describe(person.ring, one)) })));
+  return { items, unlisted };
+}
+
+/** Agrees to end pauses. @param {Person} person @param {Pause[]} pauses @param {string[]} listed their requests @param {string[]} keep those that go on */
+export async function submitResume({ ring, card, calls }, pauses, listed, keep) {
   check(keep.length <= MAX_REQUESTS, 'pause', `at most ${MAX_REQUESTS} requests can go on`);
-  const end = pauses[0].waiting.map(({ id }) => id).filter((id) => !keep.includes(id)).slice(0, MAX_REQUESTS);
+  const end = listed.filter((id) => !keep.includes(id));
   for (let from = 0; from < pauses.length; from += MAX_PAUSES) {
     const ids = pauses.slice(from, from + MAX_PAUSES).map(({ id }) => id);
     await calls.bytes(`${TARGET}/resume`, await signJws(card, 'resume', { v: 1, ring: ring.genesis, person: card.name, pauses: ids, end, keep, issued: now() }));

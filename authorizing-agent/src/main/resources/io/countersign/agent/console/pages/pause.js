@@ -1,7 +1,7 @@
 // Builds the web console's button that pauses signing, the dialogs to pause and resume, and the banner above every page while
 // something is paused.
 import { pause as sleep } from '../core/calls.js';
-import { inWords, keysOf, pausesInForce, submitPause, submitResume, takesPauses, targetsOf } from '../core/pause.js';
+import { heldBy, inWords, keysOf, pausesInForce, revokersOf, submitPause, submitResume, takesPauses, targetsOf } from '../core/pause.js';
 import { dateTime, fill, h, safeText } from '../ui/dom.js';
 import { button, dialog, field, icon, notice } from '../ui/parts.js';
 import { says } from './context.js';
@@ -11,6 +11,7 @@ import { says } from './context.js';
 
 const EVERY_MS = 10_000;
 const ACKNOWLEDGED_MS = 20_000;
+const TRUST = 'This trusts those devices. If one may be stolen, run countersign pause with --distrust DEVICE.';
 const AT_THE_SITES = 'If this lasts, have each site’s operator run: sudo countersign pause --device NAME';
 
 /** @param {Session} session @param {() => Promise<Pause[]>} refresh */
@@ -46,11 +47,12 @@ function askToPause(session, refresh) {
   });
 }
 
-/** @param {Session} session @param {string} target @param {() => Promise<Pause[]>} refresh */
+/** @param {Session} session @param {string | null} target null for all @param {() => Promise<Pause[]>} refresh */
 async function askToResume(session, target, refresh) {
-  const pauses = (await refresh()).filter((one) => inWords(one) === target && one.resumers.includes(session.name));
+  const pauses = (await refresh()).filter((one) => (!target || inWords(one) === target) && one.resumers.includes(session.name));
   if (!pauses.length) return;
-  const { waiting } = pauses[0];
+  await session.calls.synchronize();
+  const { items: waiting, unlisted } = await heldBy(session, pauses);
   const boxes = waiting.map(() => h('input', { type: 'checkbox' }));
   await dialog({
     title: 'Resume signing',
@@ -58,11 +60,13 @@ async function askToResume(session, target, refresh) {
     body: [
       pauses.map(origin),
       h('p', {}, waiting.length ? 'The pause holds back these. Each ends, unless everyone who resumes keeps it.' : 'The pause holds back no grant or request.'),
-      waiting.map(({ id, purpose, requester, key, name }, at) =>
-        h('label', {}, boxes[at], safeText(` Keep ${purpose} ${id.slice(0, 12)} of ${requester}, key ${key}: ${name}`))),
+      waiting.map(({ id, description }, at) =>
+        (description ? h('label', {}, boxes[at], safeText(` Keep ${description}`)) : h('p', {}, `Request ${id.slice(0, 12)} cannot be verified, and ends.`))),
+      h('p', {}, `The coordinator ${Number.isInteger(unlisted) ? `says that ${unlisted}` : 'does not say how many'} more are not listed. `,
+        'Devices end unlisted ones that are dated over 2 minutes before the pause; the coordinator is trusted to end later ones.'),
     ],
     async action() {
-      await submitResume(session, pauses, waiting.filter((_, at) => boxes[at].checked).map(({ id }) => id));
+      await submitResume(session, pauses, waiting.map(({ id }) => id), waiting.filter((_, at) => boxes[at].checked).map(({ id }) => id));
       await refresh();
     },
   });
@@ -70,15 +74,18 @@ async function askToResume(session, target, refresh) {
 
 /** @param {Pause} one */
 const origin = (one) =>
-  h('p', {}, safeText(`${one.person} paused ${inWords(one)}, ${dateTime(one.issued)}. `), one.reason && says({ author: one.person, text: one.reason }));
+  h('p', {}, !one.verified && 'Not verified under the current record, and possibly forged: ',
+    safeText(`${one.person} paused ${inWords(one)}, ${dateTime(one.issued)}. `), one.reason && says({ author: one.person, text: one.reason }));
 
-/** @param {Pause[]} pauses of one target @param {import('../ui/dom.js').Child} action */
-function pauseNotice(pauses, action) {
+/** @param {Pause[]} pauses of one target @param {string[]} revokers @param {import('../ui/dom.js').Child} action */
+function pauseNotice(pauses, revokers, action) {
   const last = pauses[pauses.length - 1];
   const { stopped, acknowledged } = pauses.find((one) => one.stopped) ?? last;
   return notice(stopped ? 'warn' : 'bad', safeText(`${stopped ? 'Stopped' : 'Paused, but not stopped yet'}: ${inWords(last)}`),
     pauses.map(origin),
-    h('p', {}, `Acknowledged by ${acknowledged.join(', ') || 'no device'}. `, !stopped && AT_THE_SITES),
+    h('p', {}, `Acknowledged by ${acknowledged.join(', ') || 'no device'}. `, stopped ? TRUST : AT_THE_SITES),
+    revokers.length > 0 && h('p', {}, 'Revocations go on, and are final. With a grant or machines’ approval, these requesters need no person to revoke: ',
+      `${revokers.join(', ')}. An administrator stops each by pausing that requester.`),
     h('div', { class: 'row' }, safeText(`A quorum of ${last.resumers.join(', ')} resumes. Agreed so far: ${last.resumedBy.join(', ') || 'nobody'}.`), action));
 }
 
@@ -92,10 +99,12 @@ export function pauseControls(session) {
     const all = await pausesInForce(session);
     if (drawn === JSON.stringify(all)) return all;
     drawn = JSON.stringify(all);
-    fill(banner, [...new Set(all.map(inWords))].map((target) => {
+    const several = new Set(all.filter(({ resumers }) => resumers.includes(session.name)).map(inWords)).size > 1;
+    const everything = several && h('div', { class: 'row' }, button('Resume everything', () => askToResume(session, null, refresh)));
+    fill(banner, everything, [...new Set(all.map(inWords))].map((target) => {
       const pauses = all.filter((one) => inWords(one) === target);
       const mayResume = pauses.some(({ resumers }) => resumers.includes(session.name));
-      return pauseNotice(pauses, mayResume && button('Resume', () => askToResume(session, target, refresh)));
+      return pauseNotice(pauses, revokersOf(session.ring, pauses[0]), mayResume && button('Resume', () => askToResume(session, target, refresh)));
     }));
     return all;
   }

@@ -4,10 +4,13 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.pause.Repair;
+import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,11 +28,20 @@ public final class OpenRequestList {
           .thenComparing(one -> !Mandate.isMandate(one.request()))
           .thenComparing(Open::id);
 
+  /** Several times a real grant, so that padded ones cannot make a list too large to fetch. */
+  private static final int GRANT_BYTES_MAX = 2048;
+
   private final Map<Octets, Open> open = new ConcurrentHashMap<>();
   private volatile boolean complete;
 
-  private record Open(String id, SigningRequest request, Repair repair, boolean approved) {
+  private record Open(
+      String id, SignedRequest signed, String grant, Repair repair, boolean approved) {
+    SigningRequest request() {
+      return signed.request();
+    }
+
     PauseView.Waiting view() {
+      SigningRequest request = request();
       return new PauseView.Waiting(
           id,
           request.key(),
@@ -45,7 +57,13 @@ public final class OpenRequestList {
     Open known = open.get(signed.id());
     Repair repair =
         known == null ? Repair.of(ring, signed.request(), content.orElse(null)) : known.repair();
-    open.put(signed.id(), new Open(signed.id().hex(), signed.request(), repair, approved));
+    String grant =
+        content
+            .filter(any -> RequestKind.of(signed.request()) == RequestKind.GRANT)
+            .filter(terms -> terms.length() <= GRANT_BYTES_MAX)
+            .map(Octets::hex)
+            .orElse("");
+    open.put(signed.id(), new Open(signed.id().hex(), signed, grant, repair, approved));
   }
 
   public void remove(Octets id) {
@@ -62,9 +80,22 @@ public final class OpenRequestList {
   }
 
   Stream<PauseView.Waiting> heldBy(Pause pause) {
+    return endingWith(List.of(pause)).map(Open::view);
+  }
+
+  HeldRequests signedOf(List<Pause> pauses) {
+    List<Open> all = endingWith(pauses).toList();
+    List<HeldRequests.Entry> listed =
+        all.stream()
+            .limit(Resume.MAX_REQUESTS)
+            .map(one -> new HeldRequests.Entry(one.id(), one.signed().jws().text(), one.grant()))
+            .toList();
+    return new HeldRequests(listed, all.size() - listed.size());
+  }
+
+  private Stream<Open> endingWith(List<Pause> pauses) {
     return open.values().stream()
-        .filter(one -> pause.stops(one.request(), one.repair()))
-        .sorted(ORDER)
-        .map(Open::view);
+        .filter(one -> pauses.stream().anyMatch(pause -> pause.mayEnd(one.request(), one.repair())))
+        .sorted(ORDER);
   }
 }

@@ -4,6 +4,8 @@ import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
+import io.countersign.protocol.internal.pause.Pause;
+import io.countersign.protocol.internal.pause.Resumers;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -50,6 +52,27 @@ public final class PauseBoard implements Extension {
   /** Returns the pauses with the waiting requests that a person or requester may see. */
   public List<PauseView> views(Optional<String> caller) {
     return source.map(one -> new PauseViews(one.relay()).all(caller)).orElse(List.of());
+  }
+
+  /**
+   * Returns the requests that end with one pause, or else with all, as far as a person may resume
+   * them. Empty until all open requests are known.
+   */
+  public Optional<HeldRequests> held(String person, Optional<String> pause) {
+    return source
+        .map(Source::relay)
+        .filter(relay -> relay.book().isRead() && relay.open().isComplete())
+        .map(relay -> relay.open().signedOf(resumable(relay, person, pause)));
+  }
+
+  private static List<Pause> resumable(PauseRelay relay, String person, Optional<String> id) {
+    return relay.entries().values().stream()
+        .filter(one -> id.map(one.id()::equals).orElse(true))
+        .filter(
+            one -> one.status() == PauseBook.Status.IN_FORCE || !relay.holders(one.id()).isEmpty())
+        .map(PauseBook.Entry::pause)
+        .filter(one -> Resumers.of(relay.ring(), one, relay.now()).people().contains(person))
+        .toList();
   }
 
   /**

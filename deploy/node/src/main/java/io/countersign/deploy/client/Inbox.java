@@ -11,6 +11,7 @@ import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.coordinator.internal.history.HistoryPage;
 import io.countersign.coordinator.internal.history.HistoryQuery;
+import io.countersign.coordinator.internal.pause.HeldRequests;
 import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.coordinator.internal.request.ReleaseView;
 import io.countersign.deploy.client.internal.CardCalls;
@@ -254,6 +255,15 @@ public final class Inbox {
   /** Lists the pauses in force and the latest that ended, unverified. The type is internal. */
   public List<PauseView> pauses() throws InterruptedException {
     return find(PATH + "/pauses").map(Inbox::readPauses).orElse(List.of());
+  }
+
+  /**
+   * Lists the requests that end with one pause, or else with all, unverified. Empty for a
+   * coordinator of 0.6.0. The type is internal.
+   */
+  public Optional<HeldRequests> held(Optional<String> pause) throws InterruptedException {
+    return find(PATH + "/pauses/requests" + pause.map(id -> "?pause=" + id).orElse(""))
+        .map(body -> read(body, HeldRequests.class));
   }
 
   /** Submits a pause that this card signed, and returns the {@link #pauses}. Idempotent. */

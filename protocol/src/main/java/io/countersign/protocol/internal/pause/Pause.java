@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.evidence.internal.request.Mandate;
 import java.time.Instant;
 
 /**
@@ -156,6 +157,14 @@ public record Pause(
           case REVOCATION -> scope.equals(REQUESTER);
           case ADMINISTRATION -> false;
         };
+  }
+
+  /**
+   * Returns true if the resumers decide whether an approved request goes on. That includes every
+   * batch and grant in the scope, even one whose uses go on during the pause.
+   */
+  public boolean mayEnd(SigningRequest approved, Repair repair) {
+    return Mandate.isMandate(approved) ? covers(approved) : stops(approved, repair);
   }
 
   /** Returns the scope in words, such as {@code key main}. */

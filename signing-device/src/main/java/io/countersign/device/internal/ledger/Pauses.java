@@ -2,7 +2,6 @@ package io.countersign.device.internal.ledger;
 
 import io.countersign.device.internal.refusal.RefusalException;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.pause.Repair;
 import io.countersign.protocol.internal.pause.Resume;
@@ -36,8 +35,8 @@ public record Pauses(Map<String, Known> known, List<Octets> revocations) {
    * One pause.
    *
    * @param requests the ids of the requests, batches and grants that its resumers ended
-   * @param cutoff epoch seconds; 0 until the end. Older batches and grants end without being
-   *     listed, because the coordinator could hide them from the resumers.
+   * @param cutoff epoch seconds; 0 until the end. Older requests, batches and grants end without
+   *     being listed, because the coordinator could hide them from the resumers.
    * @param kept the ids that all resumers exempted from the cutoff
    */
   public record Known(
@@ -64,8 +63,7 @@ public record Pauses(Map<String, Known> known, List<Octets> revocations) {
     }
 
     private boolean ends(String id, SigningRequest approved) {
-      return requests.contains(id)
-          || (Mandate.isMandate(approved) && approved.notBefore() < cutoff && !kept.contains(id));
+      return requests.contains(id) || (approved.notBefore() < cutoff && !kept.contains(id));
     }
   }
 
@@ -107,13 +105,10 @@ public record Pauses(Map<String, Known> known, List<Octets> revocations) {
       SigningRequest request, Octets id, SigningRequest approved, Repair repair) {
     for (Known one : known.values()) {
       Pause pause = one.signed().pause();
-      if (!pause.stops(request, repair)) {
-        continue;
-      }
-      if (!one.ended()) {
+      if (!one.ended() && pause.stops(request, repair)) {
         throw new RefusalException(Refusal.Code.NOT_READY, Pause.CHECK, pause.refusal());
       }
-      if (one.ends(id.hex(), approved)) {
+      if (pause.mayEnd(approved, repair) && one.ends(id.hex(), approved)) {
         throw new RefusalException(
             Refusal.Code.EXPIRED,
             "request:vetoed",

@@ -84,7 +84,9 @@ final class PreviousRound {
     List<Entry> signed = new ArrayList<>();
     for (Approver.VerifiedRequest batch : earlier) {
       if (batch.shown().view().state().equals(RequestView.COMPLETED)) {
-        lines.add("          the coordinator says that it completed for key %s; its signatures are not checked here".formatted(batch.signed().request().key()));
+        lines.add(
+            "          the coordinator says that it completed for key %s; its signatures are not checked here"
+                .formatted(batch.signed().request().key()));
         signed.addAll(entries(person, batch));
       } else {
         lines.addAll(

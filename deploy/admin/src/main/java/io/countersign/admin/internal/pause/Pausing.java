@@ -56,6 +56,7 @@ public record Pausing(
         new Acknowledgements(person, List.of(signed), /* ended= */ false, distrusted);
     devices.await(() -> person.calls().pause(signed.text()), patience, listener);
 
+    Revokers.lines(person.ring(), pause).forEach(listener::progress);
     boolean stopped = devices.lacking().isEmpty();
     String text = "stopped: %s (%s)".formatted(pause.target(), devices.count());
     if (!stopped) {

@@ -6,9 +6,10 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.pause.PauseResult.State;
 import io.countersign.coordinator.internal.assessment.PauseFindings;
+import io.countersign.coordinator.internal.assessment.StolenCard;
 import io.countersign.coordinator.internal.pause.PauseView;
-import io.countersign.coordinator.internal.pause.PauseView.Waiting;
 import io.countersign.deploy.review.internal.SafeText;
+import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.pause.Resume;
@@ -18,7 +19,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -26,12 +26,15 @@ import java.util.Optional;
  * key, a requester or the ring. The coordinator keeps the consent until a quorum has agreed. The
  * last person's run waits for the devices to acknowledge the end.
  *
- * @param scope as in {@link Pause}
+ * @param scope as in {@link Pause}, or {@link #EVERYTHING}
  * @param keep prefixes of the ids of the open requests that go on; an empty list for all of them
  * @param patience the longest wait for the devices
  */
 public record Resuming(
     String scope, String name, Optional<List<String>> keep, Duration patience, Listener listener) {
+  /** The scope that stands for all pauses, whatever their targets. */
+  public static final String EVERYTHING = "everything";
+
   public PauseResult run(Approver person) throws InterruptedException {
     return run(CardHolder.of(person));
   }
@@ -63,7 +66,11 @@ public record Resuming(
   }
 
   private String target() {
-    return scope.equals(Pause.RING) ? "the ring" : scope + " " + name;
+    return switch (scope) {
+      case EVERYTHING -> scope;
+      case Pause.RING -> "the ring";
+      default -> scope + " " + name;
+    };
   }
 
   private List<PauseView> ofTarget(List<PauseView> all) {
@@ -75,7 +82,8 @@ public record Resuming(
    * card signs, and not the coordinator's description.
    */
   private boolean isOfTarget(PauseView view) {
-    return SignedPause.read(view.pause()).pause().target().equals(target());
+    return scope.equals(EVERYTHING)
+        || SignedPause.read(view.pause()).pause().target().equals(target());
   }
 
   private List<PauseView> consent(CardHolder person, List<PauseView> views)
@@ -95,18 +103,25 @@ public record Resuming(
               "%s may not resume %s: ask %s"
                   .formatted(person.name(), target(), PauseFindings.resumers(views.get(0)))));
     }
-    List<Waiting> waiting =
-        views.stream().flatMap(one -> one.waiting().stream()).distinct().toList();
-    List<String> kept = kept(waiting.stream().map(Waiting::id).toList());
-    if (!listener.confirm(consequences(pauses, waiting, kept))) {
+    HeldList held =
+        HeldList.fetch(
+            person,
+            scope.equals(EVERYTHING) ? Optional.empty() : Optional.of(pauses.get(0).id()),
+            views);
+    List<String> kept = keep.map(held::kept).orElse(List.of());
+    List<String> lines = new ArrayList<>();
+    pauses.forEach(one -> lines.add(origin(one, person.ring(), now)));
+    lines.addAll(held.lines(kept));
+    StolenCard stolen = new StolenCard(person.ring());
+    pauses.stream()
+        .map(one -> one.pause().person())
+        .distinct()
+        .flatMap(pauser -> stolen.advice(pauser).stream())
+        .forEach(listener::progress);
+    if (!listener.confirm(lines)) {
       throw new AdminException(Reason.LOCAL, "not confirmed, so the pause stays");
     }
-    List<String> end =
-        waiting.stream()
-            .map(Waiting::id)
-            .filter(id -> !kept.contains(id))
-            .limit(Resume.MAX_REQUESTS)
-            .toList();
+    List<String> end = held.ended(kept);
     List<PauseView> after = views;
     for (int from = 0; from < pauses.size(); from += Resume.MAX_PAUSES) {
       List<String> ids =
@@ -121,55 +136,13 @@ public record Resuming(
     return after;
   }
 
-  private List<String> kept(List<String> open) {
-    List<String> kept =
-        keep.map(
-                typed ->
-                    typed.isEmpty() ? open : typed.stream().map(one -> only(one, open)).toList())
-            .orElse(List.of());
-    if (kept.size() > Resume.MAX_REQUESTS) {
-      throw new AdminException(
-          Reason.LOCAL,
-          "at most %d requests can go on: name them after --keep".formatted(Resume.MAX_REQUESTS));
+  private static String origin(SignedPause pause, Ring ring, Instant now) {
+    try {
+      return SignedPause.verified(pause.text(), ring, now).pause().describe();
+    } catch (EvidenceException e) {
+      return "not verified under the current record, and possibly forged: "
+          + pause.pause().describe();
     }
-    return kept;
-  }
-
-  private static String only(String typed, List<String> open) {
-    String prefix = typed.strip().toLowerCase(Locale.ROOT);
-    List<String> found =
-        open.stream().filter(id -> !prefix.isEmpty() && id.startsWith(prefix)).toList();
-    if (found.size() != 1) {
-      throw new AdminException(
-          Reason.LOCAL,
-          "'%s' names %d of the paused requests: give an id from 'countersign request list --state open'"
-              .formatted(SafeText.line(typed), found.size()));
-    }
-    return found.get(0);
-  }
-
-  private static List<String> consequences(
-      List<SignedPause> pauses, List<Waiting> waiting, List<String> kept) {
-    List<String> lines = new ArrayList<>();
-    pauses.forEach(one -> lines.add(one.pause().describe()));
-    lines.add(
-        waiting.isEmpty()
-            ? "It holds back no grant or request."
-            : "It holds back these. Each ends, unless everyone who resumes keeps it with --keep:");
-    for (Waiting one : waiting) {
-      lines.add(
-          SafeText.line(
-              "  %s  %.12s  %s of %s, key %s, until %s: %s"
-                  .formatted(
-                      kept.contains(one.id()) ? "keep" : "end ",
-                      one.id(),
-                      one.purpose(),
-                      one.requester(),
-                      one.key(),
-                      Instant.ofEpochSecond(one.notAfter()),
-                      one.name())));
-    }
-    return lines;
   }
 
   private PauseResult stillPaused(PauseView view) {
@@ -179,19 +152,24 @@ public record Resuming(
         target(),
         SafeText.line(
             "still paused: %s; agreed by %s, and %s must run this command"
-                .formatted(target(), agreed, PauseFindings.resumers(view))));
+                .formatted(
+                    SignedPause.read(view.pause()).pause().target(),
+                    agreed,
+                    PauseFindings.resumers(view))));
   }
 
   /** Fails if the target is probably mistyped, so that nobody takes signing to have resumed. */
   private PauseResult notPaused(Ring ring, List<PauseView> all) {
     if (!scope.equals(Pause.RING)
+        && !scope.equals(EVERYTHING)
         && (scope.equals(Pause.KEY) ? ring.key(name) : ring.party(name)).isEmpty()) {
       throw new AdminException(
           Reason.LOCAL, "the ring has no " + target() + ": see 'countersign inbox' for its pauses");
     }
     if (!PauseFindings.inForce(all).isEmpty()) {
       throw new AdminException(
-          Reason.LOCAL, target() + " has no pause of its own: name what was paused");
+          Reason.LOCAL,
+          target() + " has no pause of its own: name what was paused, or give --everything");
     }
     return new PauseResult(State.RESUMED, target(), "not paused: " + target());
   }

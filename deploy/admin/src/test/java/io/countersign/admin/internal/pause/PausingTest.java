@@ -7,17 +7,23 @@ import io.countersign.admin.internal.devicelog.Trust;
 import io.countersign.admin.internal.pause.PauseResult.State;
 import io.countersign.admin.internal.session.FakeTicker;
 import io.countersign.client.ClientException;
+import io.countersign.coordinator.internal.pause.HeldRequests;
 import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.deploy.audit.internal.LogSigners;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.device.internal.check.PauseFile;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.pause.PauseReceipt;
+import io.countersign.protocol.internal.pause.Repair;
 import io.countersign.protocol.internal.pause.Resume;
 import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.NodeLog;
+import io.countersign.protocol.testing.TestMandates;
+import io.countersign.protocol.testing.TestPauses;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.io.IOException;
@@ -27,6 +33,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,8 +46,12 @@ class PausingTest implements PauseCalls {
   private static final TestPeople PEOPLE = new TestPeople(MADE);
   private static final Ring RING = MADE.freshRing();
   private static final Duration WAIT = Duration.ofSeconds(60);
-  private static final String GRANT = "aa".repeat(32);
-  private static final String REQUEST = "ab".repeat(32);
+  private static final TestMandates MAKE =
+      new TestMandates(MADE, Instant.ofEpochSecond(1_700_000_000));
+  private static final Mandate MANDATE = MAKE.grant(1000);
+  private static final SignedRequest DOCUMENT = MAKE.use(MANDATE, "a").sign();
+  private static final String GRANT = MANDATE.parent().id().hex();
+  private static final String REQUEST = DOCUMENT.id().hex();
 
   static {
     PEOPLE.take(RING, PEOPLE.handOver(RING, "ada", "bo", "cy"));
@@ -53,6 +64,7 @@ class PausingTest implements PauseCalls {
   private final List<Resume> consents = new ArrayList<>();
   private String signed = "";
   private int outages;
+  private Optional<HeldRequests> held = Optional.empty();
 
   @Override
   public List<PauseView> list() {
@@ -89,6 +101,19 @@ class PausingTest implements PauseCalls {
   public List<PauseView> resume(String text) {
     consents.add(Resume.verified(text, RING));
     return list();
+  }
+
+  @Override
+  public Optional<HeldRequests> held(Optional<String> pause) {
+    return held;
+  }
+
+  @Override
+  public HeldRequests.Entry request(String id, boolean grant) {
+    return new HeldRequests.Entry(
+        id,
+        (id.equals(GRANT) ? MANDATE.parent() : DOCUMENT).jws().text(),
+        grant ? MANDATE.content().hex() : "");
   }
 
   private String id() {
@@ -152,12 +177,23 @@ class PausingTest implements PauseCalls {
 
     assertThat(resumeKey("ada", Optional.empty()).state()).isEqualTo(State.PAUSED);
     assertThat(said)
-        .anyMatch(line -> line.contains("grant of ci"))
+        .anyMatch(line -> line.matches(".* grant of operator, .* up to 1000 signatures .*"))
+        .noneMatch(line -> line.contains("of ci"))
         .noneMatch(line -> line.contains("\n"));
-    assertThatThrownBy(() -> resumeKey("bo", Optional.of(List.of("a"))))
+    assertThatThrownBy(
+            () ->
+                new HeldList(
+                        List.of(
+                            new HeldList.Item("aa", Optional.empty()),
+                            new HeldList.Item("ab", Optional.empty())),
+                        Optional.empty())
+                    .kept(List.of("a")))
         .hasMessageContaining("names 2");
     answersIn(1, "device-1", true);
-    assertThat(resumeKey("bo", Optional.of(List.of("AB"))).state()).isEqualTo(State.RESUMING);
+    assertThat(
+            resumeKey("bo", Optional.of(List.of(REQUEST.substring(0, 12).toUpperCase(Locale.ROOT))))
+                .state())
+        .isEqualTo(State.RESUMING);
     answersIn(1, "device-2", true);
     assertThat(resumeKey("bo", Optional.empty()).state()).isEqualTo(State.RESUMED);
 
@@ -172,6 +208,42 @@ class PausingTest implements PauseCalls {
     assertThatThrownBy(() -> resumeKey("bo", Optional.empty()))
         .hasMessageContaining("no pause of its own");
     assertThat(consents).isEmpty();
+
+    new Resuming(Resuming.EVERYTHING, "", Optional.empty(), WAIT, said::add).run(person("bo"));
+    assertThat(consents).map(Resume::pauses).containsExactly(List.of(id()));
+  }
+
+  @Test
+  void keepsNoGrantThatPosesAsADocumentOrASmallerGrant() throws InterruptedException {
+    pauseKey(Duration.ZERO);
+    String grant = MANDATE.parent().jws().text();
+    for (HeldRequests.Entry lie :
+        List.of(
+            new HeldRequests.Entry(GRANT, DOCUMENT.jws().text(), ""),
+            new HeldRequests.Entry(GRANT, grant, MAKE.grant(1).content().hex()),
+            new HeldRequests.Entry(GRANT, grant, "z"))) {
+      held = Optional.of(new HeldRequests(List.of(lie), 7));
+      assertThatThrownBy(() -> resumeKey("ada", Optional.of(List.of())))
+          .hasMessageContaining("cannot be verified");
+    }
+
+    resumeKey("ada", Optional.empty());
+    assertThat(consents).map(Resume::end).containsExactly(List.of(GRANT));
+    assertThat(said).anyMatch(line -> line.contains("7 more are not listed"));
+  }
+
+  @Test
+  void namesTheRequestersThatRevokeWithoutPeopleAndAPauseThatStopsThem() {
+    TestPauses pauses = new TestPauses(PEOPLE, RING, Instant.now());
+    Pause all = pauses.of("ada", true, Pause.RING, "").pause();
+    Pause advised =
+        Pause.of(RING, "ada", Pause.REQUESTER, TestRing.REQUESTER, "", Instant.now(), all.nonce());
+
+    assertThat(Revokers.lines(MADE.freshRing(), all))
+        .contains("  for key main: countersign pause --requester " + advised.name());
+    assertThat(advised.stops(DOCUMENT.request(), Repair.REVOCATION)).isTrue();
+    assertThat(Revokers.lines(MADE.freshRing(), advised)).isEmpty();
+    assertThat(Revokers.lines(RING, all)).as("people approve, and no key is a CA's").isEmpty();
   }
 
   @Test

@@ -54,10 +54,7 @@ final class PauseOptions {
 
   /** Requires exactly one target, and returns it if it is a node on this machine. */
   Optional<NodeConfig> localNode(RingOptions ring) throws IOException {
-    if (Stream.of(key.isPresent(), requester.isPresent(), all, device.isPresent(), conf != null)
-            .filter(given -> given)
-            .count()
-        != 1) {
+    if (given() != 1) {
       throw new CommandFailure(
           ExitCode.LOCAL,
           "give one of --key KEY, --requester NAME, --all, --device NAME and --conf FILE");
@@ -68,6 +65,13 @@ final class PauseOptions {
       RingHome.requireOwn(file.get().toAbsolutePath().resolveSibling(""));
     }
     return file.map(NodeConfigReader::read);
+  }
+
+  /** Returns the number of targets given. */
+  long given() {
+    return Stream.of(key.isPresent(), requester.isPresent(), all, device.isPresent(), conf != null)
+        .filter(given -> given)
+        .count();
   }
 
   String scope() {

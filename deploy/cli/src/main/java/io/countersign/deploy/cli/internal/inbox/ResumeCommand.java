@@ -41,6 +41,11 @@ public final class ResumeCommand implements Callable<Integer> {
       description = "Let these grants and requests go on; without ids, all that are listed.")
   private @Nullable List<String> keep;
 
+  @Option(
+      names = "--everything",
+      description = "Every pause of a key, a requester or the ring, in one round.")
+  private boolean everything;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     return PauseOptions.report(resume(), options.json());
@@ -48,7 +53,11 @@ public final class ResumeCommand implements Callable<Integer> {
 
   private PauseResult resume() throws IOException, InterruptedException {
     Listener listener = confirmation.listener(options.isNonInteractive());
-    Optional<NodeConfig> node = target.localNode(options.ringOptions());
+    if (everything && target.given() > 0) {
+      throw new CommandFailure(ExitCode.LOCAL, "give either --everything or one target");
+    }
+    Optional<NodeConfig> node =
+        everything ? Optional.empty() : target.localNode(options.ringOptions());
     if (node.isPresent()) {
       if (keep != null) {
         throw new CommandFailure(
@@ -58,7 +67,11 @@ public final class ResumeCommand implements Callable<Integer> {
     }
     try (Approver person = options.open()) {
       return new Resuming(
-              target.scope(), target.name(), Optional.ofNullable(keep), target.patience(), listener)
+              everything ? Resuming.EVERYTHING : target.scope(),
+              target.name(),
+              Optional.ofNullable(keep),
+              target.patience(),
+              listener)
           .run(person);
     }
   }
