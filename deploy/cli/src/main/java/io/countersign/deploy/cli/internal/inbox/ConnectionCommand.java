@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.session.ProxyAddresses;
 import io.countersign.admin.internal.session.RecordSync;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.CommandFailure;
@@ -13,6 +14,7 @@ import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,12 +50,21 @@ public final class ConnectionCommand implements Callable<Integer> {
   @Option(names = "--force", description = "Replace a file with other content.")
   private boolean force;
 
+  @Option(
+      names = "--proxy",
+      paramLabel = "[NAME=]HOST[:PORT]",
+      description =
+          "Write a file for CI jobs, by default RING-ci.connection, that names only this proxy"
+              + " (default port: 443). With several coordinators, repeat it with the name of each.")
+  private List<String> proxies = new ArrayList<>();
+
   @Override
   public Integer call() throws InterruptedException {
     try (Session session = Session.open(options.existing(), Console::say)) {
+      String usual = options.ring() + (proxies.isEmpty() ? "" : "-ci") + ".connection";
       OutputFile target =
           OutputFile.of(
-                  output.isEmpty() ? OutputFile.derived(options.ring() + ".connection") : output,
+                  output.isEmpty() ? OutputFile.derived(usual) : output,
                   OutputFile.Existing.forced(force),
                   List.of(
                       options.folder().clientConfig(),
@@ -65,6 +76,9 @@ public final class ConnectionCommand implements Callable<Integer> {
       if (file.coordinators().isEmpty()) {
         throw new CommandFailure(
             ExitCode.LOCAL, "client.conf names no coordinator that is in force: add one there");
+      }
+      if (!proxies.isEmpty()) {
+        file = ProxyAddresses.in(file, proxies);
       }
       write(file, target);
       report(file, target);
