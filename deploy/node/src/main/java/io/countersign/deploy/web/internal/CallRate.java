@@ -1,5 +1,6 @@
 package io.countersign.deploy.web.internal;
 
+import io.countersign.coordinator.http.internal.Origin;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.util.HashMap;
@@ -11,7 +12,7 @@ public final class CallRate {
 
   private final int perSecond;
   private final Clock clock;
-  private final Map<InetAddress, Integer> calls = new HashMap<>();
+  private final Map<String, Integer> calls = new HashMap<>();
   private long second;
 
   CallRate(Clock clock) {
@@ -29,6 +30,6 @@ public final class CallRate {
       second = now;
       calls.clear();
     }
-    return calls.merge(caller, 1, Integer::sum) <= perSecond;
+    return calls.merge(Origin.of(caller, false).network(), 1, Integer::sum) <= perSecond;
   }
 }

@@ -1,30 +1,43 @@
 package io.countersign.deploy.web.internal;
 
+import io.countersign.coordinator.http.internal.Origin;
 import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 
 /** A limited resource, of which one address may take only a part. Thread-safe. */
-final class Slots {
-  private final int total;
+public final class Slots {
   private final int perAddress;
-  private final List<InetAddress> taken = new ArrayList<>();
+  private final Map<String, Integer> taken = new HashMap<>();
+  private int free;
 
-  Slots(int total, int perAddress) {
-    this.total = total;
+  public Slots(int total, int perAddress) {
+    this.free = total;
     this.perAddress = perAddress;
   }
 
-  synchronized boolean take(InetAddress caller) {
-    if (taken.size() >= total || Collections.frequency(taken, caller) >= perAddress) {
+  public synchronized boolean take(InetAddress caller) {
+    if (isFull() || heldBy(caller) >= perAddress) {
       return false;
     }
-    taken.add(caller);
+    taken.merge(Origin.of(caller, false).network(), 1, Integer::sum);
+    free--;
     return true;
   }
 
-  synchronized void release(InetAddress caller) {
-    taken.remove(caller);
+  /** Gives back a slot that the caller has taken. */
+  public synchronized void release(InetAddress caller) {
+    String network = Origin.of(caller, false).network();
+    taken.merge(network, -1, Integer::sum);
+    taken.remove(network, 0);
+    free++;
+  }
+
+  synchronized boolean isFull() {
+    return free == 0;
+  }
+
+  synchronized int heldBy(InetAddress caller) {
+    return taken.getOrDefault(Origin.of(caller, false).network(), 0);
   }
 }

@@ -1,18 +1,25 @@
 package io.countersign.deploy.web.internal;
 
 import akka.http.javadsl.model.ContentTypes;
+import akka.http.javadsl.model.HttpEntity;
 import akka.http.javadsl.model.HttpHeader;
 import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.model.headers.RawHeader;
+import akka.stream.KillSwitches;
 import akka.stream.Materializer;
+import akka.stream.SharedKillSwitch;
+import akka.util.ByteString;
+import io.countersign.coordinator.http.internal.Origin;
 import io.countersign.coordinator.http.internal.ResponseBudget;
 import io.countersign.protocol.evidence.EvidenceException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -38,6 +45,7 @@ final class WebCalls {
   private static final int MEDIUM_BYTES = 1024 * 1024;
   private static final Duration SMALL_BODY = Duration.ofSeconds(10);
   private static final Duration LARGE_BODY = Duration.ofSeconds(60);
+  private static final int LOGGED_PER_MINUTE = 5;
 
   private final List<WebRoute> routes;
   private final Executor threads;
@@ -48,6 +56,10 @@ final class WebCalls {
   private final Slots running = new Slots(RUNNING, RUNNING_PER_ADDRESS);
   private final Slots medium = new Slots(16, 4);
   private final Slots large = new Slots(2, 1);
+  private final Admissions admissions = new Admissions();
+  private final Clock clock;
+  private Instant minute = Instant.MIN;
+  private int failures;
 
   /**
    * @param unread bounds the answers to POST until they are written; it throws a {@link Refusal}
@@ -59,6 +71,7 @@ final class WebCalls {
       Function<Refusal, Reply> refusals,
       Optional<ResponseBudget> unread,
       Clock clock) {
+    this.clock = clock;
     this.unread = unread;
     this.refusals = refusals;
     this.routes = List.copyOf(routes);
@@ -72,7 +85,7 @@ final class WebCalls {
    */
   CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller, Runnable rules) {
     Exchange exchange = new Exchange(request, caller);
-    if (!rate.admits(caller) || !running.take(caller)) {
+    if (!rate.admits(caller) || !exchange.ticket.take(running)) {
       return CompletableFuture.completedFuture(
           exchange.respond(refusals.apply(Refusal.tooManyCalls())));
     }
@@ -81,23 +94,40 @@ final class WebCalls {
           try {
             return exchange.bounded(exchange.respond(exchange.reply(rules)));
           } finally {
-            exchange.held.forEach(slots -> slots.release(caller));
-            running.release(caller);
+            exchange.ticket.release();
           }
         },
         threads);
+  }
+
+  /** Logs only the first failures of each minute, since a stranger may be able to repeat one. */
+  private synchronized void log(Exception failure) {
+    Instant now = clock.instant().truncatedTo(ChronoUnit.MINUTES);
+    if (!now.equals(minute)) {
+      minute = now;
+      failures = 0;
+    }
+    if (++failures <= LOGGED_PER_MINUTE) {
+      LoggerFactory.getLogger(WebServer.class)
+          .error(
+              "a call failed{}",
+              failures < LOGGED_PER_MINUTE ? "" : "; no more are logged in this minute",
+              failure);
+    }
   }
 
   /** One request and its answer. */
   private final class Exchange {
     private final HttpRequest request;
     private final InetAddress caller;
-    private List<Slots> held = List.of();
+    private final SharedKillSwitch upload = KillSwitches.shared("upload");
+    private final Admissions.Ticket ticket;
     private boolean read;
 
     Exchange(HttpRequest request, InetAddress caller) {
       this.request = request;
       this.caller = caller;
+      this.ticket = admissions.ticket(caller, () -> upload.abort(tooSlow()));
     }
 
     Reply reply(Runnable rules) {
@@ -112,7 +142,7 @@ final class WebCalls {
         Thread.currentThread().interrupt();
         return refusals.apply(Refusal.stopping());
       } catch (IOException | RuntimeException e) {
-        LoggerFactory.getLogger(WebServer.class).error("a call failed", e);
+        log(e);
         return refusals.apply(
             new Refusal(500, "internal", "the call failed: see the server's output"));
       }
@@ -148,26 +178,35 @@ final class WebCalls {
             "too-large",
             "a body needs a Content-Length of at most " + maxBytes);
       }
-      if (length > SMALL_BYTES) {
-        Slots slots = length > MEDIUM_BYTES ? large : medium;
-        if (!slots.take(caller)) {
-          throw new Refusal(503, "busy", "the server is reading other large calls: try again");
-        }
-        held = List.of(slots);
+      if (length > SMALL_BYTES && !ticket.take(length > MEDIUM_BYTES ? large : medium)) {
+        throw new Refusal(503, "busy", "the server is reading other large calls: try again");
       }
       read = true;
       Duration time = length > MEDIUM_BYTES ? LARGE_BODY : SMALL_BODY;
-      try {
-        return request
-            .entity()
-            .toStrict(time.toMillis(), maxBytes, streams)
-            .toCompletableFuture()
-            .get()
-            .getData()
-            .toArray();
-      } catch (ExecutionException e) {
-        throw new Refusal(408, "too-slow", "the body did not arrive in time: try again");
+      if (request.entity() instanceof HttpEntity.Strict whole) {
+        return whole.getData().toArray();
       }
+      ticket.startReading();
+      try {
+        ByteString body =
+            request
+                .transformEntityDataBytes(upload.<ByteString>flow())
+                .entity()
+                .toStrict(time.toMillis(), maxBytes, streams)
+                .toCompletableFuture()
+                .get()
+                .getData();
+        if (!ticket.finishReading()) {
+          throw tooSlow();
+        }
+        return body.toArray();
+      } catch (ExecutionException e) {
+        throw tooSlow();
+      }
+    }
+
+    private static Refusal tooSlow() {
+      return new Refusal(408, "too-slow", "the body did not arrive in time: try again");
     }
 
     HttpResponse bounded(HttpResponse response) {
@@ -175,7 +214,7 @@ final class WebCalls {
         return response;
       }
       try {
-        return unread.get().bounded(response, caller.getHostAddress());
+        return unread.get().bounded(response, Origin.of(caller, false).network());
       } catch (Refusal e) {
         return response(refusals.apply(e));
       }

@@ -1,12 +1,14 @@
 package io.countersign.deploy.web.internal;
 
 import akka.actor.ActorSystem;
+import akka.dispatch.Dispatchers;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
 import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.Materializer;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.countersign.coordinator.http.internal.Allowance;
 import io.countersign.coordinator.http.internal.Listener;
 import io.countersign.coordinator.http.internal.ResponseBudget;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -24,6 +27,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
 import java.util.function.IntFunction;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -40,6 +44,12 @@ public final class WebServer implements AutoCloseable {
 
   /** Longer than any relayed long poll. */
   private static final Duration IDLE = Duration.ofSeconds(90);
+
+  /**
+   * A sign-in lifts no limit, so the 20 turns a second of one address cover {@link
+   * WebCalls#PER_SECOND}.
+   */
+  static final Allowance.Rate TURNS = new Allowance.Rate(60, 600, 32);
 
   private static final String SETTINGS =
       """
@@ -84,14 +94,15 @@ public final class WebServer implements AutoCloseable {
   private final ExecutorService threads = Executors.newCachedThreadPool(WebServer::daemon);
   private final CompletableFuture<URI> origin = new CompletableFuture<>();
 
-  private WebServer(
+  WebServer(
       InetSocketAddress address,
       Optional<Supplier<SSLEngine>> tls,
       IntFunction<URI> originAt,
       List<WebRoute> routes,
       Optional<DirectRoute> direct,
       Optional<Function<Refusal, Reply>> protocol,
-      Clock clock)
+      Clock clock,
+      LongSupplier nanos)
       throws IOException {
     Config settings = ConfigFactory.parseString(SETTINGS + (direct.isPresent() ? API : ""));
     system = ActorSystem.create("web", settings.withFallback(ConfigFactory.defaultReference()));
@@ -111,8 +122,14 @@ public final class WebServer implements AutoCloseable {
         direct.isPresent()
             ? new Api(calls, direct.get(), streams)
             : new Service(calls, protocol.isEmpty());
+    // Plain HTTP has no handshakes, and a server for programs has quotas of its own.
+    Allowance.Rate rate = tls.isPresent() && direct.isEmpty() ? TURNS : Allowance.Rate.UNLIMITED;
+    var fairness =
+        new Listener.Fairness(
+            new Allowance(rate, nanos), Set.of(), Dispatchers.DefaultDispatcherId());
     Listener listener =
-        new Listener(system, ServerSettings.create(system), tls, CONNECTIONS, IDLE, service);
+        new Listener(
+            system, ServerSettings.create(system), tls, CONNECTIONS, IDLE, service, fairness);
     try {
       int port =
           listener
@@ -153,7 +170,8 @@ public final class WebServer implements AutoCloseable {
         routes,
         Optional.empty(),
         Optional.empty(),
-        clock);
+        clock,
+        System::nanoTime);
   }
 
   /**
@@ -183,7 +201,8 @@ public final class WebServer implements AutoCloseable {
         routes,
         Optional.of(direct),
         Optional.empty(),
-        clock);
+        clock,
+        System::nanoTime);
   }
 
   /**
@@ -201,7 +220,8 @@ public final class WebServer implements AutoCloseable {
         routes,
         Optional.empty(),
         Optional.empty(),
-        clock);
+        clock,
+        System::nanoTime);
   }
 
   /**
@@ -225,7 +245,8 @@ public final class WebServer implements AutoCloseable {
         routes,
         Optional.empty(),
         Optional.of(refusals),
-        clock);
+        clock,
+        System::nanoTime);
   }
 
   public URI origin() {

@@ -7,7 +7,8 @@
  *       BrowserRules} and runs its {@code WebRoute}, such as {@code StaticFiles}. {@code
  *       WebCertificate} keeps the certificate current. For programs it can also have a {@code
  *       DirectRoute}, and ask for {@code ClientCertificates}.
- *   <li>{@code CallRate} and {@code Slots} limit each address.
+ *   <li>{@code CallRate} and {@code Slots} limit each address, and {@code Admissions} shares out
+ *       full slots.
  * </ul>
  */
 @NullMarked
