@@ -8,8 +8,10 @@ import io.countersign.deploy.tls.CardTls;
 import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.tls.TlsKeys;
+import io.countersign.deploy.web.internal.CallRate;
 import io.countersign.deploy.web.internal.Refusal;
 import io.countersign.deploy.web.internal.Reply;
+import io.countersign.deploy.web.internal.Slots;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
@@ -32,6 +34,13 @@ import javax.net.ssl.SSLContext;
 final class NodeRelays {
   private static final Pattern DESK = Pattern.compile("([a-z0-9-]+)(/v1/delegation/[a-z]{1,20})");
 
+  /** A desk gives this node 100 calls a second and 16 at once. One address gets at most half. */
+  private static final int DESK_CALLS_PER_SECOND = 40;
+
+  private static final int DESK_CALLS_AT_ONCE = 8;
+
+  private final Slots deskCalls = new Slots(Integer.MAX_VALUE, DESK_CALLS_AT_ONCE);
+  private final CallRate deskRate;
   private final Ring ring;
   private final TlsKeys own;
   private final List<ClientConfig.Coordinator> api;
@@ -47,6 +56,7 @@ final class NodeRelays {
     this.own = own;
     this.api = api;
     this.clock = clock;
+    this.deskRate = new CallRate(DESK_CALLS_PER_SECOND, clock);
   }
 
   /** Returns the unrevoked coordinators: those configured, and those of sites that came later. */
@@ -73,7 +83,11 @@ final class NodeRelays {
     return all;
   }
 
-  /** Relays a sealed call, without this node's certificate. */
+  /**
+   * Relays a sealed call. The node's certificate gives the call no rights, but without it all pages
+   * would share one stranger's allowance. An expired one is left out, so that people can approve
+   * its renewal.
+   */
   Reply host(WebRoute.Call call) throws InterruptedException {
     String name = call.rest();
     ClientConfig.Coordinator to =
@@ -81,11 +95,42 @@ final class NodeRelays {
             .filter(one -> one.name().equals(name))
             .findFirst()
             .orElseThrow(NodeRelays::noCoordinator);
-    return upstream("host", name, to.api().toString(), () -> CardTls.pinnedBy(ring, name, clock))
-        .relay("/v1/sealed", Reply.BYTES, call);
+    Upstream line =
+        hasValidCertificate()
+            ? asNode(to)
+            : upstream(
+                "host", name, to.api().toString(), () -> CardTls.pinnedBy(ring, name, clock));
+    return line.relay("/v1/sealed", Reply.BYTES, call);
+  }
+
+  private boolean hasValidCertificate() {
+    return own.inForce(ring)
+        .map(key -> key.certificate())
+        .filter(ring.inForce(Role.AGENTS).stream().map(Ring.Party::tls).toList()::contains)
+        .filter(one -> one.getNotAfter().toInstant().isAfter(clock.instant()))
+        .isPresent();
+  }
+
+  private Upstream asNode(ClientConfig.Coordinator to) {
+    return upstream(
+        "node",
+        to.name(),
+        to.api().toString(),
+        () -> new RingTls(own, ring, PeerPolicy.apiOf(to.name()), clock).context());
   }
 
   Reply desk(WebRoute.Call call) throws InterruptedException {
+    if (!deskRate.admits(call.caller()) || !deskCalls.take(call.caller())) {
+      throw Refusal.tooManyCalls();
+    }
+    try {
+      return relayToDesk(call);
+    } finally {
+      deskCalls.release(call.caller());
+    }
+  }
+
+  private Reply relayToDesk(WebRoute.Call call) throws InterruptedException {
     Matcher path = DESK.matcher(call.rest());
     String name = path.matches() ? path.group(1) : "";
     Ring.Party node =
@@ -104,10 +149,8 @@ final class NodeRelays {
   byte[] overview(String target) throws InterruptedException {
     Refusal last = noCoordinator();
     for (ClientConfig.Coordinator one : coordinators()) {
-      Supplier<SSLContext> tls =
-          () -> new RingTls(own, ring, PeerPolicy.apiOf(one.name()), clock).context();
       try {
-        return upstream("overview", one.name(), one.api().toString(), tls).get(target);
+        return asNode(one).get(target);
       } catch (Refusal e) {
         if (e.reply().status() < 500) {
           throw e;

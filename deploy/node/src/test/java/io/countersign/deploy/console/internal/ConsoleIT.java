@@ -26,6 +26,7 @@ import io.countersign.protocol.testing.TestPorts;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -104,7 +105,7 @@ class ConsoleIT {
     local = new LocalConsole(url, CardTls.pinnedTo(Octets.of(key).sha256()), 0, CLOCK);
   }
 
-  private static Path secret(Path file, byte[] content) throws Exception {
+  static Path secret(Path file, byte[] content) throws IOException {
     return Files.setPosixFilePermissions(
         Files.write(file, content), PosixFilePermissions.fromString("rw-------"));
   }
