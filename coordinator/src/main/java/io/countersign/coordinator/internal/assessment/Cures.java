@@ -20,6 +20,10 @@ public final class Cures {
 
   static final String OUTDATES = "the key's earlier shares and backups no longer count";
 
+  /** Follows advice that gives up a key, because the devices' reports are not signed. */
+  static final String REPORTED =
+      "; this rests on the coordinator's word, so first replace a coordinator that may be stolen";
+
   private Cures() {}
 
   /** Returns true for a ring on one machine, whose commands create and start the nodes. */

@@ -181,7 +181,7 @@ final class DeviceFindings {
           Step.run("member", "revoke", device, "--lose-key", keys)
               .administered()
               .in(Stage.LAST)
-              .forGood("nothing brings back key " + keys)
+              .forGood("nothing brings back key " + keys + Cures.REPORTED)
               .onlyIf(IF_LOST + ", and no copy of it exists"));
     }
     return new Finding(

@@ -66,11 +66,13 @@ final class KeyFindings {
           case APPROVERS ->
               "fewer than %d of its devices have a quorum, and only those could admit new approvers";
         };
+    String reported = shares.holders(key, Share.LOCK_LOST::equals).isEmpty() ? "" : Cures.REPORTED;
     List<Step> cure = new ArrayList<>();
     if (Shares.isAdmin(key)) {
       cure.add(
           Step.byHand(
-              "move to a new ring before the cards expire: this one can never be changed again"));
+              "move to a new ring before the cards expire: this one can never be changed again"
+                  + reported));
     } else if (shares.loss(ring.swa()).isEmpty()) {
       if (ring.policy().custody().reshare(key.name()).isPresent()) {
         cure.add(Step.run("key", "reshare", key.name(), "--cancel").administered());
@@ -78,7 +80,7 @@ final class KeyFindings {
       cure.add(
           Step.run("key", "delete", key.name())
               .administered()
-              .forGood("the remaining shares are destroyed"));
+              .forGood("the remaining shares are destroyed" + reported));
     }
     return new Finding(
         FindingCause.KEY_LOST,
