@@ -3,6 +3,7 @@ package io.countersign.protocol.internal.backup;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.custody.HotStandbys;
 import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import java.time.Instant;
 import java.util.Collection;
@@ -133,13 +134,39 @@ public final class CopyReceipts {
         .isPresent();
   }
 
+  /**
+   * Returns the signer on whose receipt a copy's state rests. A renewed copy's age counts too, so
+   * its newest receipt decides. It is empty if the state rests on the absence of a receipt.
+   */
+  public Optional<String> decidedBy(Ring ring, Custody.Copy copy) {
+    Optional<CopyReceipt> last =
+        all.stream().filter(one -> one.says.copy().equals(copy.id())).max(AGE).map(Signed::says);
+    Optional<CopyReceipt> deciding;
+    if (HotStandbys.isHot(copy)) {
+      deciding = newest(copy, "");
+    } else if (last.filter(CopyReceipt::namesFile).isEmpty()) {
+      deciding = last;
+    } else if (RenewingBackups.renews(copy)) {
+      deciding =
+          CopyEntries.restoringTags(ring, copy)
+              .flatMap(tag -> newest(copy, tag).stream())
+              .findFirst();
+    } else {
+      deciding = own(copy).filter(CopyReceipt::namesFile).or(() -> last);
+    }
+    return deciding.map(CopyReceipt::signer);
+  }
+
   private Optional<Instant> latest(Custody.Copy copy, String tag) {
+    return newest(copy, tag).map(one -> Instant.ofEpochSecond(one.time()));
+  }
+
+  private Optional<CopyReceipt> newest(Custody.Copy copy, String tag) {
     return all.stream()
         .map(Signed::says)
         .filter(one -> one.copy().equals(copy.id()) && one.namesFile() && one.file().endsWith(tag))
         .filter(one -> one.time() >= 0 && one.time() <= Instant.MAX.getEpochSecond())
-        .map(one -> Instant.ofEpochSecond(one.time()))
-        .max(Comparator.naturalOrder());
+        .max(Comparator.comparingLong(CopyReceipt::time));
   }
 
   /** As {@link #judge(CopyState)}, and a renewing backup needs a file with the present content. */

@@ -49,6 +49,7 @@ public record RingStatus(
     List<DelegationView> delegations,
     List<LiveGrant> grants,
     List<CopyState> copies,
+    List<CopyTrust> copyTrusts,
     RunningBuilds running,
     List<PauseView> pauses,
     List<DeviceToken> deviceTokens,
@@ -87,6 +88,7 @@ public record RingStatus(
         delegations,
         reports.oversight().grants(),
         facts.copies().stream().map(copy -> StandbyReport.judge(folder, copy)).toList(),
+        CopyTrust.of(facts),
         running,
         PauseFindings.inForce(facts.pauses()),
         facts.deviceTokens(),
@@ -113,6 +115,7 @@ public record RingStatus(
             .putPOJO("delegations", delegations)
             .putPOJO("pauses", pauses)
             .putPOJO("copies", copies)
+            .putPOJO("copyTrusts", copyTrusts)
         : tree;
   }
 

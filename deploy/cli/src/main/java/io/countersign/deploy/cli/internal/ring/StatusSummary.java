@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ring;
 
+import io.countersign.admin.internal.ring.CopyTrust;
 import io.countersign.admin.internal.ring.RingStatus;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.LiveGrant;
@@ -42,6 +43,7 @@ final class StatusSummary {
     lines.add(row("approvers", approvers(status)));
     lines.addAll(rows("keys", keys(found)));
     lines.add(row("backups", backups(found)));
+    lines.addAll(rows("receipts", CopyTrust.lines(found.copyTrusts())));
     lines.addAll(rows("tokens", tokens(found)));
     lines.addAll(rows("nodes", otherNodes(found)));
     lines.addAll(rows("alarms", alarms(status)));

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.ring;
 
 import io.countersign.admin.internal.backup.Copies;
+import io.countersign.admin.internal.ring.CopyTrust;
 import io.countersign.admin.internal.ring.RingStatus;
 import io.countersign.admin.internal.session.DelegationText;
 import io.countersign.coordinator.RequestView;
@@ -66,6 +67,7 @@ final class StatusText {
     section(lines, "delegations", found.delegations().stream().map(DelegationText::line).toList());
     section(lines, "grants", found.grants().stream().map(LiveGrant::line).toList());
     section(lines, "copies", found.copies().stream().map(Copies::line).toList());
+    section(lines, "receipts", CopyTrust.lines(found.copyTrusts()));
     Map<Boolean, List<String>> ended =
         found.status().requests().stream()
             .collect(
