@@ -155,7 +155,7 @@ final class Acknowledgements {
     return "%d of %d devices acknowledged".formatted(acknowledged().size(), devices().count());
   }
 
-  /** Returns the assumptions under which the keys have stopped. */
+  /** Returns the assumptions under which the keys have stopped, or refuse the ended requests. */
   List<Trust> trusts() {
     return allKeys().map(this::trust).filter(one -> one.needed() > 0).distinct().toList();
   }

@@ -13,7 +13,8 @@ import java.util.Locale;
  * @param acknowledged the devices whose acknowledgement was verified
  * @param missing the other devices that were asked
  * @param text the outcome and any next step, in one line
- * @param trusts the assumptions under which signing has stopped, which must all hold
+ * @param trusts the assumptions under which signing has stopped, or unkept requests have ended,
+ *     which must all hold
  */
 public record PauseResult(
     State state,

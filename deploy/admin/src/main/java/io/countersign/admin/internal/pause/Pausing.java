@@ -13,7 +13,6 @@ import io.countersign.protocol.internal.pause.Pause;
 import io.countersign.protocol.internal.pause.SignedPause;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -85,7 +84,7 @@ public record Pausing(
           scope,
           name,
           reason,
-          Instant.now(),
+          person.clock().instant(),
           HexFormat.of().formatHex(nonce));
     } catch (EvidenceException e) {
       throw new AdminException(Reason.REFUSED, "nothing is paused: " + e.getMessage());

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.pause;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.devicelog.Trust;
 import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.pause.PauseResult.State;
 import io.countersign.coordinator.internal.assessment.PauseFindings;
@@ -88,7 +89,7 @@ public record Resuming(
 
   private List<PauseView> consent(CardHolder person, List<PauseView> views)
       throws InterruptedException {
-    Instant now = Instant.now();
+    Instant now = person.clock().instant();
     List<SignedPause> pauses =
         views.stream()
             .map(view -> SignedPause.read(view.pause()))
@@ -182,11 +183,18 @@ public record Resuming(
     String text =
         "%s: %s (%s)".formatted(done ? "resumed" : "resuming", target(), devices.count())
             + (devices.missing().isEmpty() ? "" : "; the coordinator keeps trying the others");
+    boolean binding = devices.trusts().stream().allMatch(Trust::hasEnough);
+    if (done && !binding) {
+      listener.progress(
+          "the coordinator is trusted to keep the ended requests from "
+              + String.join(", ", devices.missing()));
+    }
     return new PauseResult(
         done ? State.RESUMED : State.RESUMING,
         target(),
         devices.acknowledged(),
         devices.missing(),
-        text);
+        text,
+        done && binding ? devices.trusts() : List.of());
   }
 }
