@@ -53,6 +53,13 @@ record Cast(
         impostor);
   }
 
+  void close() {
+    site.close();
+    impostor.close();
+    machines.close();
+    artifacts.close();
+  }
+
   /** Repeats a step a few times, and breaks the life if it never succeeds. */
   void require(BooleanSupplier step, Supplier<String> otherwise) {
     for (int tries = 1; !step.getAsBoolean(); tries++) {

@@ -57,7 +57,7 @@ final class Examiner {
     throw calls.broken("I9", "the assessment", "is wrong: " + String.join("; ", errors));
   }
 
-  private Optional<Facts> facts() {
+  Optional<Facts> facts() {
     List<String> promised =
         calls.<Reply>call(CoordinatorCommand.GetProgress::new).stream()
             .filter(CoordinatorCommand.Progress.class::isInstance)

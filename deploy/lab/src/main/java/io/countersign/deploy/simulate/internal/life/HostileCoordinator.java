@@ -280,7 +280,7 @@ final class HostileCoordinator implements Network.Interceptor {
     }
   }
 
-  private static String compact(Octets unsigned, Octets signature) {
+  static String compact(Octets unsigned, Octets signature) {
     return new String(unsigned.toByteArray(), StandardCharsets.US_ASCII)
         + "."
         + Base64.getUrlEncoder().withoutPadding().encodeToString(signature.toByteArray());
@@ -358,7 +358,7 @@ final class HostileCoordinator implements Network.Interceptor {
   }
 
   /** Sends a message, and returns the device's next one if that comes in time. */
-  private @Nullable WireMessage ask(String device, DeviceProtocol message) {
+  @Nullable WireMessage ask(String device, DeviceProtocol message) {
     if (sealer == null || machines.ring().sequence() != sealedUnder) {
       close();
       sealedUnder = machines.ring().sequence();

@@ -162,7 +162,7 @@ final class Keeping {
   }
 
   /** Orders both keys to other devices, with a majority as the threshold. */
-  private void reshare(String what, List<String> leaving, int joining) {
+  void reshare(String what, List<String> leaving, int joining) {
     int first = newDevices;
     newDevices += MOST_DEVICES;
     administrator.change(

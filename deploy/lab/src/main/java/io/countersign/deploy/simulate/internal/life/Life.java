@@ -102,10 +102,7 @@ public final class Life {
       return new Outcome(
           seed, trace.digest(), cast.requester().signatures().size(), trace.broken());
     } finally {
-      cast.site().close();
-      cast.impostor().close();
-      cast.machines().close();
-      cast.artifacts().close();
+      cast.close();
       life.caDatabase.close();
     }
   }

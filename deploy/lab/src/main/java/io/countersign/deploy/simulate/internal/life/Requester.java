@@ -98,7 +98,11 @@ final class Requester {
   }
 
   Errand errand(Client.Order order) {
-    return known(Client.request(world, random, order, VALIDITY.toSeconds()), order.document());
+    return errand(order, VALIDITY);
+  }
+
+  Errand errand(Client.Order order, Duration validity) {
+    return known(Client.request(world, random, order, validity.toSeconds()), order.document());
   }
 
   Errand errand(String key, String purpose, String name, Octets content) {
@@ -239,7 +243,7 @@ final class Requester {
     }
   }
 
-  private boolean isApproved(Errand mandate) {
+  boolean isApproved(Errand mandate) {
     arm(mandate.key());
     return pursue(mandate).filter(found -> !found.view().over()).isPresent()
         && mandates.add(mandate);
