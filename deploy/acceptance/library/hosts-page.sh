@@ -3,7 +3,7 @@
 #
 # In a "console" block, "[HOST...]$ " starts a command, and each line after it must occur in the output of the first of these hosts.
 # In a command, NAME is the host's name, and other words in capitals come from the array 'values'. VERBOSE=1 shows all output.
-# A command is addressed by a part of its text; the first that has it is meant.
+# A command is addressed by a part of its text; the first that has it is meant. A line break stands for its end.
 # shellcheck source=page.sh
 . "$(dirname "${BASH_SOURCE[0]}")/page.sh"
 
@@ -33,7 +33,7 @@ page_turn() {
 index_of() {
   local index
   for index in "${!commands[@]}"; do
-    [[ "[${places[index]}] ${commands[index]}" != *"$1"* ]] || { echo "$index" && return; }
+    [[ "[${places[index]}] ${commands[index]}"$'\n' != *"$1"* ]] || { echo "$index" && return; }
   done
   fail "the page has no command with '$1'"
 }

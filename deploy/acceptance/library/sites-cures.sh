@@ -24,6 +24,9 @@ host_of() {
     if .role == "requester" then "ada" elif .role | endswith("card") then .name else .host | split(".")[0] end' "$work/parties.json"
 }
 
+# words_in FILE: prints the last fingerprint that an output has as words.
+words_in() { grep -aoP '^(words)? *\K[a-z]{5}([ -][a-z]{5}){7,}$' "$1" | tr - ' ' | xargs -n 1 | tail -n 16 | xargs || true; }
+
 # type_step HOST COMMAND
 type_step() {
   local command=$2 word file status=0
@@ -42,7 +45,7 @@ type_step() {
   try_typed "$1" "$command" || status=$?
   # Doctor and status fail while they find more to do.
   [[ $status =~ ^[04]$ || "$2 $status" =~ (doctor\ 1|status\ [125])$ ]] || fail "exit $status: $(tail -n 15 "$typed_log")"
-  word=$(grep -aoP '^(words)? *\K[a-z]{5}([ -][a-z]{5}){7,}$' "$typed_log" | tr - ' ' | xargs -n 1 | tail -n 16 | xargs || true)
+  word=$(words_in "$typed_log")
   [[ $2 == *WORDS* ]] || [ -z "$word" ] || echo "$word" >"$work/words"
   ! word=$(grep -aoP -m 1 'backup restore confirm \K(\S+:\S+ ?)+' "$typed_log") || echo "$word" >>"$work/tickets"
   # An unchanged welcome file is not written again.
