@@ -51,6 +51,7 @@ nav:
       - guides/protect-a-device.md
       - guides/replace-a-device.md
       - guides/after-a-theft.md
+      - guides/a-stolen-coordinator.md
   - Reference:
       - reference/glossary.md
       - Set up:
