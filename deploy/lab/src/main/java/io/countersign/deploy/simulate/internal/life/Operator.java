@@ -138,6 +138,6 @@ final class Operator {
       cast.machines().device(step.node()).kill(false);
     }
     return true; // The others need nothing of a simulated machine, and the next findings judge
-                 // that.
+    // that.
   }
 }
