@@ -168,7 +168,8 @@ final class ReshareRunner {
               ? ReshareOrder.pending(ring, now).stream()
                   .filter(order -> order.id().equals(deal.order()))
                   .findFirst()
-                  .flatMap(order -> handover.whyWait(order, deal.header().targets(), pauses))
+                  .flatMap(
+                      order -> handover.whyWait(order, deal.header().targets(), pauses, ring, now))
               : Optional.empty();
       return wait.isPresent()
           ? Participant.declined(

@@ -78,7 +78,13 @@ public final class PauseFindings {
     List<Step> cure = new ArrayList<>();
     revocation.ifPresent(cure::add);
     cure.add(resume.approvedBy(resumers(view)).onlyIf("the danger is over"));
-    return new Finding(FindingCause.PAUSED, subject(view), State.NEEDS_STEP, text(view), cure);
+    boolean holdsUp = !view.missing().isEmpty() && view.state().equals(PauseView.PAUSING);
+    String text =
+        text(view)
+            + (holdsUp
+                ? "; no new device gets a share until it has this pause, or the pause is resumed"
+                : "");
+    return new Finding(FindingCause.PAUSED, subject(view), State.NEEDS_STEP, text, cure);
   }
 
   /** Returns a finding for each device that reports its operator's pause. */

@@ -246,7 +246,8 @@ public final class PauseRelay {
   }
 
   /**
-   * Sends a dealer the receipts that {@link PauseHandover} needs, one for each holder and target.
+   * Sends a dealer the new holders' receipts that {@link PauseHandover} needs: one for each pause
+   * that still verifies, and one for each target of the others.
    */
   private void showNewHoldersReceipts(String dealer, Peer peer) {
     if (peer.shown.isEmpty()) {
@@ -255,9 +256,10 @@ public final class PauseRelay {
     Set<List<String>> done = new HashSet<>();
     for (ReshareOrder order : ReshareOrder.pending(ring, now())) {
       for (SignedPause pause : peer.shown) {
+        String subject = verifies(pause) ? pause.id() : pause.pause().target();
         for (KeyRecord.Device holder : PauseHandover.newHolders(order, pause.pause())) {
           String receipt = receipts(pause.id(), /* ended= */ false).get(holder.name());
-          if (receipt != null && done.add(List.of(holder.name(), pause.pause().target()))) {
+          if (receipt != null && done.add(List.of(holder.name(), subject))) {
             send.accept(
                 dealer, DeviceProtocol.enclose(new PauseMessage.Hold(pause.text(), receipt)));
           }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.coordinator.FakeDevice;
+import io.countersign.coordinator.internal.assessment.PauseFindings;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
@@ -282,11 +283,17 @@ class PauseRelayTest {
     people.take(ring, RingChange.of(ring).reshare(TestRing.MAIN, 2, holders));
     ReshareOrder order = ReshareOrder.pending(ring, TestRing.MAIN, Instant.now()).orElseThrow();
     List<String> targets = List.of("device-1", "device-2", "device-3");
-    List<SignedPause> inForce = List.of(pause);
+    SignedPause later = pauses.ofKey("ada");
+    store(new PauseDecisions(relay).pause("ada", later.text()));
+    List<SignedPause> inForce = List.of(pause, later);
     PauseHandover dealer = new PauseHandover();
     dealer.note(TestPauses.receipt(made, "device-2", pause.id(), false), inForce, ring);
     dealer.note(TestPauses.receipt(made, "device-3", pause.id(), true), inForce, ring);
-    assertThat(dealer.whyWait(order, targets, inForce)).isPresent();
+    assertThat(dealer.whyWait(order, targets, inForce, ring, Instant.now())).isPresent();
+    dealer.note(TestPauses.receipt(made, "device-3", pause.id(), false), inForce, ring);
+    assertThat(dealer.whyWait(order, targets, inForce, ring, Instant.now()))
+        .as("an older pause does not stand for a later one")
+        .isPresent();
 
     settle("device-1", "device-2", "device-3");
     settle();
@@ -295,7 +302,7 @@ class PauseRelayTest {
         dealer.note(hold.voucher(), inForce, ring);
       }
     }
-    assertThat(dealer.whyWait(order, targets, inForce)).isEmpty();
+    assertThat(dealer.whyWait(order, targets, inForce, ring, Instant.now())).isEmpty();
   }
 
   @Test
@@ -320,5 +327,22 @@ class PauseRelayTest {
 
     resume("ada");
     assertThat(relay.book().entry(pause).isResumed()).isTrue();
+  }
+
+  @Test
+  void statusSaysThatAFormerCardsPauseAtOneDeviceHoldsUpNewDevices() {
+    settle("device-1");
+    people.take(ring, RingChange.of(ring).revoke("cy"));
+    startWithEmptyJournal();
+    PauseView left = settle("device-2", "device-3");
+    assertThat(PauseFindings.of(ring, List.of(left)))
+        .singleElement()
+        .asString()
+        .contains("no new device gets a share", "resume", "--key", TestRing.MAIN);
+
+    resume("ada", "bo");
+    settle();
+    assertThat(PauseFindings.of(ring, List.of(settle()))).isEmpty();
+    assertThat(relay.holders(pause.id())).isEmpty();
   }
 }

@@ -5,6 +5,7 @@ import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,21 +45,24 @@ public final class PauseHandover {
   }
 
   /**
-   * Returns why the dealer must wait, if it must. One pause of each target is enough, because a
-   * quota may keep a new holder from taking all of them.
+   * Returns why the dealer must wait, if it must. A pause that still verifies needs its own
+   * receipt, because the coordinator may hold back the end of an older one. For a former card, one
+   * pause of each target is enough, because its small quota may keep a new holder from taking all
+   * of them.
    */
   public Optional<String> whyWait(
-      ReshareOrder order, List<String> targets, List<SignedPause> inForce) {
+      ReshareOrder order, List<String> targets, List<SignedPause> inForce, Ring ring, Instant now) {
     for (SignedPause pause : inForce) {
+      List<SignedPause> enough = pause.verifies(ring, now) ? List.of(pause) : inForce;
       for (KeyRecord.Device device : newHolders(order, pause.pause())) {
         if (targets.contains(device.name())
-            && inForce.stream()
+            && enough.stream()
                 .noneMatch(
                     one ->
                         one.includes(pause)
                             && seen.contains(new Seen(device.serial(), one.id())))) {
           return Optional.of(
-              "%s has not confirmed the pause of %s: if this lasts, upgrade the coordinator, or resume"
+              "%s has not confirmed the pause of %s: if this lasts, upgrade the coordinator, or resume as 'countersign status' says"
                   .formatted(device.name(), pause.pause().target()));
         }
       }
