@@ -110,6 +110,15 @@ public record Pause(
         "pause:right",
         "%s may not pause %s: it takes the valid card of an administrator%s"
             .formatted(person, target(), ofKey ? ", or of a person who approves for the key" : ""));
+    requireResumable(current, now);
+  }
+
+  /**
+   * Requires that enough people have valid cards to end this pause.
+   *
+   * @throws EvidenceException {@code pause:endless}
+   */
+  public void requireResumable(Ring current, Instant now) {
     require(
         Resumers.of(current, this, now).haveQuorum(),
         "pause:endless",

@@ -105,6 +105,7 @@ record PauseMessages(Ring ring, Ring.Party self, UnaryOperator<Octets> identity)
       SignedPause unused = SignedPause.verified(pause.text(), ring, now);
     } else {
       pause.requireAuthentic(ring);
+      pause.pause().requireResumable(ring, now);
       PauseReceipt receipt = PauseReceipt.verified(voucher, ring);
       if (receipt.ended() || !receipt.pause().equals(pause.id())) {
         throw new EvidenceException("pause:receipt", "does not confirm this pause");

@@ -142,4 +142,21 @@ class PauseMessagesTest {
   private Ring.Party self() {
     return ring.party("device-1").orElseThrow();
   }
+
+  @Test
+  void aReceiptStoresNoPauseThatNobodyCouldEnd() {
+    Ring machines = MADE.freshRing();
+    people.take(machines, people.add(RingChange.of(machines), "ada", List.of("device-1")));
+    people.upgrade(machines, 6);
+    SignedPause pause = new TestPauses(people, machines, now).of("ada", true, Pause.RING, "");
+    var hold =
+        new PauseMessage.Hold(
+            pause.text(), TestPauses.receipt(MADE, "device-2", pause.id(), false));
+
+    assertThatThrownBy(
+            () ->
+                new PauseMessages(machines, self(), Octets::sha256)
+                    .answer(Step.of(state), TestRing.COORDINATOR, hold, now))
+        .hasMessageStartingWith("pause:endless");
+  }
 }
