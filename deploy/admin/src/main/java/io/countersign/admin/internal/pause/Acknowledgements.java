@@ -86,6 +86,9 @@ final class Acknowledgements {
         deadline = person.ticker().after(GRACE);
       }
       if (missing().isEmpty() || !deadline.pause(Duration.ofMillis(millis))) {
+        listener.progress(
+            "devices are counted as of record %d: if the ring has a later one, the coordinator withholds it"
+                .formatted(person.ring().sequence()));
         return;
       }
     }
@@ -160,13 +163,9 @@ final class Acknowledgements {
     return allKeys().map(this::trust).filter(one -> one.needed() > 0).distinct().toList();
   }
 
-  /** Counts a distrusted device even if it is revoked, since another may not have heard of that. */
+  /** Counts a revoked holder until the key is reshared, since another may not have that record. */
   private Trust trust(Ring.KeySet key) {
-    List<String> holders =
-        key.record().devices().stream()
-            .map(KeyRecord.Device::name)
-            .filter(name -> distrusted.contains(name) || !person.ring().revokes(name))
-            .toList();
+    List<String> holders = key.record().devices().stream().map(KeyRecord.Device::name).toList();
     return new Trust(
         acknowledged().stream().filter(holders::contains).toList(),
         holders.size() - key.record().threshold() + 1);

@@ -46,6 +46,22 @@ final class Revokers {
     return lines;
   }
 
+  /** Returns the warning for a site's own pause, whose advice needs no coordinator, if any. */
+  static List<String> atSite(Ring ring, String device) {
+    Roster roster = Roster.of(ring.configuration());
+    List<String> keys =
+        ring.keysOf(device).stream()
+            .filter(key -> !key.deleted() && !key.name().equals(RingRecord.SWA))
+            .filter(key -> revokes(ring, roster, key) && !roster.requesters(key.name()).isEmpty())
+            .map(Ring.KeySet::name)
+            .toList();
+    return keys.isEmpty()
+        ? List.of()
+        : List.of(
+            "Revocations go on, and are final. With a grant or machines' approval, a requester of key %s needs no person to revoke certificates or OpenPGP keys. If one may be stolen, stop %s, or cut the stolen host off the network."
+                .formatted(String.join(", ", keys), device));
+  }
+
   /**
    * No grant covers an OpenPGP revocation, so a key for documents counts only if machines suffice.
    */

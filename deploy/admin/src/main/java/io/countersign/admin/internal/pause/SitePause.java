@@ -13,6 +13,7 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.device.internal.check.PauseFile;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.form.Remarks;
 import io.countersign.protocol.log.LogRecord;
 import java.io.IOException;
@@ -46,10 +47,12 @@ public record SitePause(String device, PauseFile file, Path log, Ticker ticker) 
         node.node() + " is not a device: name the node that holds this site's shares");
   }
 
-  /** Asks for confirmation if the device holds a share of a key that unwraps. */
-  public static void confirmSealing(NodeConfig node, Listener listener) throws IOException {
+  /** Warns of revocations that go on, and asks for confirmation if a key of the device unwraps. */
+  public static void warn(NodeConfig node, Listener listener) throws IOException {
+    Ring ring = RingHome.ringOf(node);
+    Revokers.atSite(ring, node.node()).forEach(listener::progress);
     Pausing.confirm(
-        Pausing.unwrapping(RingHome.ringOf(node).keysOf(node.node()).stream())
+        Pausing.unwrapping(ring.keysOf(node.node()).stream())
             .map(
                 "key %s unwraps secrets: if too few of its devices are left, a crypto service that restarts stays sealed"
                     ::formatted)

@@ -13,6 +13,7 @@ import io.countersign.deploy.audit.internal.LogSigners;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.device.internal.check.PauseFile;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.pause.Pause;
@@ -293,5 +294,37 @@ class PausingTest implements PauseCalls {
     List.of("device-1", "device-2", "device-3").forEach(device -> answersIn(1, device, false));
     assertThat(pausing.run(person("ada")).trusts())
         .containsExactly(new Trust(List.of("device-2", "device-3"), 2));
+  }
+
+  @Test
+  void aRevokedHolderCountsAsSigningAndTheRecordIsNamed() throws InterruptedException {
+    Ring ring = RING.snapshot();
+    PEOPLE.take(ring, RingChange.of(ring).revoke("device-3"));
+    CardHolder ada =
+        new CardHolder(
+            ring,
+            "ada",
+            ring.agent("ada").orElseThrow().serial(),
+            PEOPLE.signer("ada"),
+            this,
+            ticker);
+    Pausing pausing = new Pausing(Pause.KEY, "main", "", WAIT, said::add);
+    answersIn(1, "device-1", false);
+    assertThat(pausing.run(ada).state()).isEqualTo(State.PAUSING);
+
+    List.of("device-1", "device-2").forEach(device -> answersIn(1, device, false));
+    assertThat(pausing.run(ada).trusts())
+        .containsExactly(new Trust(List.of("device-1", "device-2"), 2));
+    assertThat(said).anyMatch(line -> line.contains("as of record " + ring.sequence()));
+  }
+
+  @Test
+  void aSitesPauseWarnsOfRevocationsWithAdviceThatNeedsNoCoordinator() {
+    assertThat(Revokers.atSite(MADE.freshRing(), "device-1"))
+        .singleElement()
+        .asString()
+        .contains("key main", "stop device-1")
+        .doesNotContain("--requester");
+    assertThat(Revokers.atSite(RING, "device-1")).isEmpty();
   }
 }

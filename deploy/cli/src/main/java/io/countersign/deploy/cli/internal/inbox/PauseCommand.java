@@ -58,7 +58,7 @@ public final class PauseCommand implements Callable<Integer> {
             ExitCode.LOCAL, "a site's own pause relies on no other device: leave out --distrust");
       }
       SitePause site = SitePause.of(node.get());
-      SitePause.confirmSealing(node.get(), listener);
+      SitePause.warn(node.get(), listener);
       String user = System.getenv().getOrDefault("SUDO_USER", System.getProperty("user.name"));
       return site.pause(user, line, Instant.now(), target.patience());
     }
