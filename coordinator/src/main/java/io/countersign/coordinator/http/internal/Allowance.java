@@ -171,6 +171,11 @@ public final class Allowance {
     due.forEach(turn -> turn.complete(true));
   }
 
+  /** Returns true if a caller from this origin has proved its credentials. */
+  synchronized boolean knows(Origin origin) {
+    return known.contains(origin);
+  }
+
   synchronized boolean hasWaiting() {
     return !waiting.isEmpty();
   }

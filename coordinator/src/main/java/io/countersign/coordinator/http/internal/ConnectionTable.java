@@ -1,26 +1,33 @@
 package io.countersign.coordinator.http.internal;
 
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Bounded table of open connections. When it is full, a new connection evicts an old one, so idle
  * connections cannot lock clients out. Thread-safe.
  *
  * <p>Connections that never sent a request go first, if they are over a quarter of all: the oldest
- * of the largest group, by address and by whether the TLS handshake has begun. Idle connections go
- * next, and last those that await a response, which their clients can request again.
+ * of the largest group, by address and by whether the TLS handshake has begun. Addresses that have
+ * shown credentials are spared while they have at most half of those. Idle connections go next, and
+ * last those that await a response, which their clients can request again.
  */
 final class ConnectionTable {
   /** Connections that never sent a request are evicted first when they exceed 1/PARTS of all. */
   private static final int PARTS = 4;
 
   private final int most;
+  private final Predicate<Origin> known;
 
   /** Each set is ordered by when its connections entered that state. */
   private final Set<Caller> silent = new LinkedHashSet<>();
@@ -45,7 +52,11 @@ final class ConnectionTable {
 
   private record Group(Origin from, boolean handshaking) {}
 
-  ConnectionTable(int most) {
+  /**
+   * @param known tells whether an origin has shown credentials
+   */
+  ConnectionTable(int most, Predicate<Origin> known) {
+    this.known = known;
     this.most = most;
   }
 
@@ -55,7 +66,8 @@ final class ConnectionTable {
     synchronized (this) {
       silent.add(caller);
       while (silent.size() > Math.max(1, most / PARTS)) {
-        over.add(first(largestGroup(largerSide(silent))));
+        List<Caller> side = largerSide(silent, Origin::proxied);
+        over.add(first(largestGroup(largerSide(side, known.negate()))));
         silent.removeAll(over);
       }
       if (silent.size() + idle.size() + asking.size() > most) {
@@ -103,11 +115,16 @@ final class ConnectionTable {
     }
   }
 
-  /** Returns the proxied or the direct connections, so that neither can displace the other. */
-  private static List<Caller> largerSide(Set<Caller> callers) {
-    boolean proxied =
-        2 * callers.stream().filter(one -> one.from.proxied()).count() >= callers.size();
-    return callers.stream().filter(one -> one.from.proxied() == proxied).toList();
+  /**
+   * Returns the connections that pass a test, or the others if they are more, so that neither side
+   * can displace the other.
+   */
+  private static List<Caller> largerSide(Collection<Caller> callers, Predicate<Origin> test) {
+    Map<Boolean, List<Caller>> sides =
+        callers.stream().collect(Collectors.partitioningBy(one -> test.test(one.from)));
+    return Collections.max(
+        List.of(sides.getOrDefault(true, List.of()), sides.getOrDefault(false, List.of())),
+        Comparator.comparingInt(List::size));
   }
 
   /** Returns the largest group of connections. */

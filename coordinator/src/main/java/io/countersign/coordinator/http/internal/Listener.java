@@ -126,7 +126,7 @@ public final class Listener {
     this.layers =
         Http.get(system).serverLayer(settings).atop(framingGuard(settings)).atop(transport);
     this.materializer = Materializer.createMaterializer(system);
-    this.callers = new ConnectionTable(connections);
+    this.callers = new ConnectionTable(connections, fairness.allowance()::knows);
   }
 
   /** Notes that the request's credentials are valid, before an upload or a long wait. */

@@ -11,7 +11,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which connection is evicted when there are too many. */
 class ConnectionTableTest {
-  private final ConnectionTable callers = new ConnectionTable(8);
+  private static final Origin KNOWN = new Origin("198.51.100.1", false);
+
+  private final ConnectionTable callers = new ConnectionTable(8, KNOWN::equals);
   private final List<Integer> ended = new ArrayList<>();
 
   private ConnectionTable.Caller comes(int number) {
@@ -103,7 +105,7 @@ class ConnectionTableTest {
 
   @Test
   void strangersWhoWereAnsweredEvictOnlyEachOther() {
-    ConnectionTable small = new ConnectionTable(4);
+    ConnectionTable small = new ConnectionTable(4, KNOWN::equals);
     AtomicInteger evictions = new AtomicInteger();
     var member = new ConnectionTable.Caller(new Origin("a", false), evictions::incrementAndGet);
     small.accepted(member);
@@ -116,5 +118,23 @@ class ConnectionTableTest {
       small.answeredStranger(stranger);
     }
     assertThat(evictions).hasValue(0);
+  }
+
+  @Test
+  void manyNewAddressesDoNotEvictAKnownOne() {
+    comes(1, KNOWN);
+    for (int i = 2; i < 100; i++) {
+      comes(i, new Origin("192.0.2." + i, false));
+    }
+    assertThat(ended).hasSize(97).doesNotContain(1);
+  }
+
+  @Test
+  void aStrangerAtAKnownAddressDoesNotEvictANewOne() {
+    comes(1);
+    for (int i = 2; i < 100; i++) {
+      comes(i, KNOWN);
+    }
+    assertThat(ended).hasSize(97).doesNotContain(1);
   }
 }
