@@ -24,7 +24,8 @@ public record TokenTrouble(Ring ring, String node, TokenProblem problem) {
    */
   public Finding finding(String subject, String detail, List<Step> afterLoss) {
     List<Step> cure = new ArrayList<>();
-    boolean mayBeLost = problem != TokenProblem.SLOW && problem != TokenProblem.WRONG_PIN;
+    // A token that was wiped and kept its label also refuses the PIN.
+    boolean mayBeLost = problem != TokenProblem.SLOW;
     if (mayBeLost && !ring.keysOf(node).isEmpty()) {
       cure.add(KEEP_RUNNING);
     }
@@ -77,10 +78,7 @@ public record TokenTrouble(Ring ring, String node, TokenProblem problem) {
           List.of(
               Cures.at(ring, node, Step.byHand("check the token's load, and the network to it")));
       case WRONG_PIN ->
-          List.of(
-              Cures.stop(ring, node),
-              Cures.at(ring, node, Cures.run("node protect " + node, Safeguards.TOKEN_OPTIONS)),
-              Cures.start(ring, node));
+          awaited("save the right PIN in token-ID.pin beside node.conf, for the node's user alone");
     };
   }
 

@@ -67,6 +67,9 @@ final class SiteModel {
     boolean isNew;
     Token token = Token.NONE;
 
+    /** How a lost token shows. */
+    TokenProblem problem = TokenProblem.ABSENT;
+
     /** The cards that open its share of the main key; none if that is not locked. */
     List<String> lock = List.of();
 
@@ -297,7 +300,9 @@ final class SiteModel {
   /** Returns what {@code status} prints. */
   Assessment status() {
     List<?> states =
-        nodes().stream().map(one -> List.of(one.runs, one.token, one.lock, one.ticket)).toList();
+        nodes().stream()
+            .map(one -> List.of(one.runs, one.token, one.problem, one.lock, one.ticket))
+            .toList();
     return ASSESSED.computeIfAbsent(
         List.of(ring.hash(), receipts.texts(), states, paused, held), same -> assess());
   }
@@ -375,7 +380,7 @@ final class SiteModel {
 
   private static DeviceToken token(Node device) {
     String state =
-        device.token == Token.WORKS ? DeviceToken.WORKS : DeviceToken.label(TokenProblem.ABSENT);
+        device.token == Token.WORKS ? DeviceToken.WORKS : DeviceToken.label(device.problem);
     return new DeviceToken(
         device.name,
         device.runs ? state : DeviceToken.UNKNOWN,

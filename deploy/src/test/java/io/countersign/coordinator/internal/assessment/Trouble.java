@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.assessment;
 import io.countersign.coordinator.internal.assessment.SiteModel.Node;
 import io.countersign.coordinator.internal.assessment.SiteModel.Store;
 import io.countersign.coordinator.internal.assessment.SiteModel.Token;
+import io.countersign.protocol.engine.internal.token.TokenProblem;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -20,6 +21,8 @@ enum Trouble {
   RESTORE,
   TOKEN_OF_FRA,
   TOKEN_OF_AMS,
+  /** The token was wiped, and has its old label and a new PIN. */
+  PIN_OF_AMS,
   /** The device has restarted, so its shares are not in memory either. */
   TOKEN_OF_STOPPED_PAR,
   DIRECTORY_OF_AMS,
@@ -42,6 +45,7 @@ enum Trouble {
   static boolean fit(List<Trouble> troubles) {
     return Stream.of(NO_BACKUPS, STORE_FULL, STORE_UNREACHABLE).filter(troubles::contains).count()
             < 2
+        && !troubles.containsAll(List.of(TOKEN_OF_AMS, PIN_OF_AMS))
         && !troubles.containsAll(List.of(NO_BACKUPS, RESTORE));
   }
 
@@ -60,6 +64,10 @@ enum Trouble {
       }
       case TOKEN_OF_FRA -> model.node("fra").token = Token.LOST;
       case TOKEN_OF_AMS -> model.node("ams").token = Token.LOST;
+      case PIN_OF_AMS -> {
+        model.node("ams").token = Token.LOST;
+        model.node("ams").problem = TokenProblem.WRONG_PIN;
+      }
       case TOKEN_OF_STOPPED_PAR -> {
         model.node("par").token = Token.LOST;
         model.node("par").runs = false;
