@@ -242,6 +242,15 @@ class BackupStoreIT {
   }
 
   @Test
+  void discardingLeavesEachNodeAFile() throws Exception {
+    arrived(FIRST, 1);
+    arrived(SECOND, 2);
+    arrived(name("fra-pulse", 2), 2);
+    assertThat(owner("discard --since " + day(2) + " --yes")).isZero();
+    assertThat(names()).containsExactlyInAnyOrder(FIRST, name("fra-pulse", 2));
+  }
+
+  @Test
   void answersAreNotTrusted() throws Exception {
     BackupStore store =
         answering(
