@@ -43,6 +43,7 @@ final class ShareCheck implements Archive.Visitor {
   private final Map<String, byte[]> sealed = new HashMap<>();
   private final Map<String, String> locks = new HashMap<>();
   private final Set<String> unlocked = new HashSet<>();
+  private final NodeCheck node = new NodeCheck();
   private byte[] passphrase = new byte[0];
 
   /** The part of a lock file that names its cards. */
@@ -53,6 +54,7 @@ final class ShareCheck implements Archive.Visitor {
   @Override
   public void entry(String name, InputStream content) throws IOException {
     observed(name, content);
+    node.entry(name, content);
   }
 
   /** Takes note of an entry, and returns its content for another reader. */
@@ -88,8 +90,14 @@ final class ShareCheck implements Archive.Visitor {
     unlocked.add(key.name());
   }
 
-  /** Wipes the passphrase. */
+  /** Refuses a file whose settings or keys would not bring its node back. */
+  void requireNode(Ring ring, BackupFile file) throws IOException {
+    node.require(ring, file.header().party(), file.path());
+  }
+
+  /** Wipes the passphrase and the node's keys. */
   void forget() {
+    node.forget();
     Arrays.fill(passphrase, (byte) 0);
   }
 

@@ -19,7 +19,7 @@ import java.util.Map;
  * @param record the record by which it was judged
  * @param opened true if cards decrypted it
  * @param prune the command that deletes its predecessors in an append-only store; empty unless it
- *     is a current file of a renewing backup, all of whose shares were opened
+ *     is a current file of a renewing backup, whose settings, keys and shares were all checked
  */
 public record VerifiedBackup(
     String file,
@@ -93,13 +93,18 @@ public record VerifiedBackup(
       Custody.Copy copy = Copies.requireRestorable(ring, file, trust.partial());
       ShareCheck check = decrypted.get(file);
       List<Ring.KeySet> keys = CopyState.usableKeys(ring, copy);
-      List<String> shares = check == null ? List.of() : check.require(copy.party(), keys);
       CopyState held = CopyState.of(ring, copy);
       Custody.Copy listed = ring.policy().custody().copy(file.header().copy()).orElseThrow();
       CopyState state = CopyState.of(ring, listed).with(held.state(), held.reason()).byCards();
-      boolean proved =
+      boolean prunes =
           check != null
-              && (locksOpened || keys.stream().allMatch(key -> check.lock(key).isEmpty()));
+              && (locksOpened || keys.stream().allMatch(key -> check.lock(key).isEmpty()))
+              && state.renews()
+              && state.current();
+      if (check != null && prunes) {
+        check.requireNode(ring, file);
+      }
+      List<String> shares = check == null ? List.of() : check.require(copy.party(), keys);
       results.add(
           new VerifiedBackup(
               file.path().toString(),
@@ -109,7 +114,7 @@ public record VerifiedBackup(
               state,
               check != null,
               shares,
-              proved && state.renews() && state.current() ? pruneCommand(file) : ""));
+              prunes ? pruneCommand(file) : ""));
     }
     new ReceiptExchange(folder, ring).confirm(files, listener);
     return results;

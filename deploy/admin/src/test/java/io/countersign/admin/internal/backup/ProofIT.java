@@ -225,7 +225,7 @@ class ProofIT {
   }
 
   @Test
-  void onlyAFullProofGivesTheCommandThatPrunes(@TempDir Path vault) throws Exception {
+  void neitherAPartialProofNorSharesAloneGiveTheCommandThatPrunes() throws Exception {
     TestPeople people = new TestPeople(MADE);
     records.add(people.upgrade(ring, 6));
     Custody.Copy copy =
@@ -249,25 +249,8 @@ class ProofIT {
                   .prune())
           .isEmpty();
     }
-    String stem = DEVICE + "-" + ring.genesis().hex().substring(0, 8);
-    Path earlier = Files.createFile(vault.resolve(stem + "-19700101T000000000Z-r2.backup"));
-    Path stored = Files.copy(files.get(0), vault.resolve(stem + "-19700101T000000001Z-r2.backup"));
-
-    VerifiedBackup proved =
-        ((Proof.Proved) proof(List.of(ADA, BEN, CY)).of(files)).backups().get(0);
-    Process owner =
-        new ProcessBuilder(
-                "sh",
-                "-c",
-                "export HOME='%s' PATH='%s':$PATH; %s && countersign-store list"
-                    .formatted(vault, BackupStoreIT.SCRIPT.getParent(), proved.prune()))
-            .redirectErrorStream(true)
-            .start();
-
-    assertThat(owner.getInputStream())
-        .asString(StandardCharsets.UTF_8)
-        .contains(proved.fileFingerprint() + " " + stored.getFileName());
-    assertThat(earlier).doesNotExist();
+    assertThatThrownBy(() -> proof(List.of(ADA, BEN, CY)).of(files))
+        .hasMessageContaining("cannot be restored");
   }
 
   @Test
