@@ -7,6 +7,7 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.internal.unlock.LockFile;
 import io.countersign.protocol.internal.unlock.SealedBox;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
@@ -37,7 +38,7 @@ final class LockCheck {
 
   LockCheck(RingFolder folder, String device) throws IOException {
     this.device = device;
-    this.file = folder.path().resolve("backup-locks-" + device);
+    this.file = file(folder, device);
     if (Files.exists(file)) {
       Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
           .map(line -> line.split(" ", -1))
@@ -46,23 +47,49 @@ final class LockCheck {
     }
   }
 
+  private static Path file(RingFolder folder, String device) {
+    return folder.path().resolve("backup-locks-" + device);
+  }
+
+  /** Deletes a restored device's digests, which may be those of damaged bytes. */
+  static void forget(RingFolder folder, String device) throws IOException {
+    Files.deleteIfExists(file(folder, device));
+  }
+
+  /** As {@link #require}, but returns false if only a remembered digest differs. */
+  boolean isAsRemembered(Ring.KeySet key, byte[] content) {
+    requireForm(key, content);
+    return seen.entrySet().stream()
+        .allMatch(one -> known.getOrDefault(one.getKey(), one.getValue()).equals(one.getValue()));
+  }
+
   /** Throws an {@link AdminException} if the content of a key's lock file is damaged. */
   void require(Ring.KeySet key, byte[] content) {
+    if (!isAsRemembered(key, content)) {
+      throw damaged(key, "it has changed without being opened");
+    }
+  }
+
+  private void requireForm(Ring.KeySet key, byte[] content) {
     try {
       LockFile lock = LockFile.read(content);
       lock.capsule().verify(lock.group().modulus(), lock.group().label(lock.counter()));
       requireRandom(lock.blob());
       requireRandom(lock.local());
-      lock.group().shares().forEach(LockCheck::requireForm);
-      requireUnchanged(
+      lock.group().shares().forEach(LockCheck::requireBox);
+      note(
           lock.capsule().value(), List.of(lock.group(), lock.local(), lock.lockKey(), lock.blob()));
       key.families().values().forEach(sharing -> requireShare(lock, sharing));
     } catch (EvidenceException | CheckFailed | IllegalArgumentException e) {
-      throw new AdminException(
-          Reason.INTEGRITY,
-          "the lock file of key %s at %s is damaged (%s), so no backup is written: a device that has run since before the damage rewrites the file at its next unlocking; otherwise restore the earlier backup with 'countersign backup restore', before any refresh"
-              .formatted(key.name(), device, e.getMessage()));
+      throw damaged(key, Causes.of(e));
     }
+  }
+
+  private AdminException damaged(Ring.KeySet key, String why) {
+    return new AdminException(
+        Reason.INTEGRITY,
+        "the lock file of key %s at %s is damaged (%s), so no backup is written: a device that has run since before the damage rewrites the file at its next unlocking; otherwise restore the earlier backup with 'countersign backup restore', before any refresh"
+            .formatted(key.name(), device, why));
   }
 
   /** Leaves a share that is wholly absent to {@link ShareCheck}: it may lie outside the lock. */
@@ -72,12 +99,12 @@ final class LockCheck {
     check(rows.isEmpty() || rows.size() >= sharing.phf().size(), "a part of the share is missing");
     rows.forEach(
         (name, box) -> {
-          requireForm(box);
-          requireUnchanged(box.ephemeral(), List.of(name, box.sealed()));
+          requireBox(box);
+          note(box.ephemeral(), List.of(name, box.sealed()));
         });
   }
 
-  private static void requireForm(SealedBox box) {
+  private static void requireBox(SealedBox box) {
     requireRandom(box.sealed());
     // Encrypting to the one-time key fails unless it is a point of the curve.
     SealedBox unused = SealedBox.seal(box.ephemeral(), Octets.EMPTY, new byte[1]);
@@ -88,11 +115,8 @@ final class LockCheck {
     check(hex.length() > ZERO_BLOCK.length() && !hex.contains(ZERO_BLOCK), "a part is blank");
   }
 
-  private void requireUnchanged(Octets drawn, List<Object> parts) {
-    String id = drawn.sha256().hex();
-    String digest = Octets.of(Json.write(parts)).sha256().hex();
-    check(known.getOrDefault(id, digest).equals(digest), "it has changed without being opened");
-    seen.put(id, digest);
+  private void note(Octets drawn, List<Object> parts) {
+    seen.put(drawn.sha256().hex(), Octets.of(Json.write(parts)).sha256().hex());
   }
 
   private static void check(boolean holds, String otherwise) {

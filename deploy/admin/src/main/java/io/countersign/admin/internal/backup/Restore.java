@@ -307,6 +307,7 @@ public record Restore(
     for (RestorePreview backup : opened) {
       lines.addAll(replaced.consequences(backup.file()));
       backup.damage().ifPresent(why -> lines.add("WARNING: " + why));
+      backup.doubt().ifPresent(why -> lines.add("WARNING: " + why));
       lines.addAll(losses(replaced.ring(), backup.file(), backup.protection()));
     }
     return lines;

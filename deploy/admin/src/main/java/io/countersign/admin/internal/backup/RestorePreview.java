@@ -17,10 +17,15 @@ import java.util.Optional;
  *
  * @param key the backup's key, which the restore wipes
  * @param damage the reason why a share is unusable, if one is
+ * @param doubt a warning if a lock differs from what this host remembers, which may itself be wrong
  */
 @SuppressWarnings("ArrayRecordComponent") // The key must be wipeable.
 record RestorePreview(
-    BackupFile file, byte[] key, Optional<FormerProtection> protection, Optional<String> damage) {
+    BackupFile file,
+    byte[] key,
+    Optional<FormerProtection> protection,
+    Optional<String> damage,
+    Optional<String> doubt) {
   static RestorePreview of(RingFolder folder, Ring ring, BackupFile file, byte[] key)
       throws IOException {
     List<FormerProtection> found = new ArrayList<>();
@@ -35,19 +40,35 @@ record RestorePreview(
         };
     try {
       file.open(key.clone(), content -> Archive.read(content, reader));
-      return new RestorePreview(
-          file, key, found.stream().findFirst(), damage(folder, ring, file, shares));
+      List<String> changed = new ArrayList<>();
+      Optional<String> damage = damage(folder, ring, file, shares, changed);
+      Optional<String> doubt =
+          Optional.of(String.join(", ", changed))
+              .filter(keys -> !keys.isEmpty())
+              .map(
+                  keys ->
+                      "the lock of %s in %s differs from the one that this host last backed up, so one of them is damaged: keep the other files until the key has signed"
+                          .formatted(keys, file.path().getFileName()));
+      return new RestorePreview(file, key, found.stream().findFirst(), damage, doubt);
     } finally {
       shares.forget();
     }
   }
 
   private static Optional<String> damage(
-      RingFolder folder, Ring ring, BackupFile file, ShareCheck shares) throws IOException {
+      RingFolder folder, Ring ring, BackupFile file, ShareCheck shares, List<String> changed)
+      throws IOException {
     List<Ring.KeySet> keys = CopyState.usableKeys(ring, Copies.entry(ring, file));
     try {
-      LockCheck locks = new LockCheck(folder, file.header().party());
-      keys.forEach(key -> shares.lock(key).ifPresent(lock -> locks.require(key, Json.write(lock))));
+      for (Ring.KeySet key : keys) {
+        LockCheck locks = new LockCheck(folder, file.header().party());
+        if (shares
+            .lock(key)
+            .filter(lock -> !locks.isAsRemembered(key, Json.write(lock)))
+            .isPresent()) {
+          changed.add(key.name());
+        }
+      }
       shares.require(file.header().party(), keys);
       return Optional.empty();
     } catch (AdminException | EvidenceException e) {

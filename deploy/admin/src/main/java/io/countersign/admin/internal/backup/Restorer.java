@@ -252,6 +252,7 @@ final class Restorer {
           "what was left of %s is in %s: destroy it once every key signs, unless it is needed as evidence"
               .formatted(party.name(), remains));
     }
+    LockCheck.forget(folder, party.name());
     PrivateFiles.move(staged, place);
     SiteApprovers.in(folder).leaveOff(party.name());
     listener.progress(party.name() + " is restored in " + place);
