@@ -15,6 +15,11 @@ public final class StoreFindings {
               "prove each node's newest file in the store with 'countersign backup verify FILE --ask --card CARD', and have the store's owner run the 'countersign-store prune' that it prints")
           .forGood("the earlier files are deleted")
           .in(Stage.LAST);
+  private static final Step DELETE_FIRST_FILES =
+      Step.byHand(
+              "a locked key's first file stays on its host and in a plain store: prove the device's newest file with 'countersign backup verify FILE --ask --card CARD', and while that file is still there, delete the device's earlier ones in both places")
+          .forGood("the earlier files are deleted")
+          .in(Stage.LAST);
 
   private final Ring ring;
   private final CopyReceipts receipts;
@@ -101,18 +106,32 @@ public final class StoreFindings {
                   .formatted(names),
               Step.byHand(
                   "have the store's owner install countersign-store, and put restrict,command=\"countersign-store serve\" before each host's key in .ssh/authorized_keys"));
-      case OLD_SHARES ->
-          advice(
-              FindingCause.BACKUP_STORE_UNPRUNED,
-              "earlier shares of %s stay in the append-only store until its owner prunes it, and the custodians' cards of that time still open them"
-                  .formatted(names),
-              PRUNE);
+      case OLD_SHARES -> oldShares(nodes);
       case STORE_NEARLY_FULL ->
           advice(
               FindingCause.BACKUP_STORE_UNPRUNED,
               "the store of %s has used most of its quota".formatted(names),
               PRUNE);
     };
+  }
+
+  private Finding oldShares(List<String> nodes) {
+    List<Step> cure = new ArrayList<>();
+    if (nodes.stream().anyMatch(node -> !receipts.report(ring, node).has(Condition.PLAIN_STORE))) {
+      cure.add(PRUNE);
+    }
+    if (nodes.stream()
+        .flatMap(node -> ring.keysOf(node).stream())
+        .anyMatch(key -> ring.policy().custody().isLocked(key.name()))) {
+      cure.add(DELETE_FIRST_FILES);
+    }
+    return new Finding(
+        FindingCause.BACKUP_STORE_UNPRUNED,
+        "backup store",
+        State.ADVICE,
+        "earlier shares of %s stay in older files until a newer one is proved, and the custodians' cards of that time still open them"
+            .formatted(Wording.list(nodes)),
+        cure);
   }
 
   private Finding failing(List<String> nodes, String state, String cure) {

@@ -27,7 +27,7 @@ public record RenewalReport(String onHost, Set<Condition> conditions, String sto
     DAMAGED,
     /** The site can delete its files in the store. */
     PLAIN_STORE,
-    /** An append-only store has files with shares of an earlier epoch, or of a deleted key. */
+    /** The store or the host keeps files with shares of an earlier epoch, or of a deleted key. */
     OLD_SHARES,
     STORE_NEARLY_FULL
   }

@@ -23,18 +23,21 @@ record HostBackups(Path directory) {
         .map(RenewedFile::of);
   }
 
-  /** Returns the first intact one of a file's {@link RenewedFile#fallbacks}. */
-  Optional<Name> fallback(RenewedFile newest) throws IOException {
-    return newest.fallbacks(names()).stream()
-        .filter(name -> intact(newest.sealedAt(), name).isPresent())
-        .findFirst();
+  /** Returns a file's intact {@link RenewedFile#fallbacks}. */
+  List<Name> fallbacks(RenewedFile newest) throws IOException {
+    return newest.fallbacks(names(), name -> intact(newest.sealedAt(), name).isPresent());
   }
 
-  /** Deletes a file's predecessors, except its fallback and, until it is stored, the oldest. */
+  /** Returns true if a file stays here for a lock's sake, although it has old shares. */
+  boolean keepsOldShares(RenewedFile newest) throws IOException {
+    return newest.fallbacks(names(), any -> true).stream().anyMatch(newest::hasOldShares);
+  }
+
+  /** Deletes a file's predecessors, except its fallbacks and, until it is stored, the oldest. */
   void prune(RenewedFile newest, boolean isStored) throws IOException {
-    Optional<Name> fallback = fallback(newest);
+    List<Name> fallbacks = fallbacks(newest);
     for (Name name : newest.predecessors(names()).stream().skip(isStored ? 0 : 1).toList()) {
-      if (!fallback.equals(Optional.of(name))) {
+      if (!fallbacks.contains(name)) {
         Files.deleteIfExists(directory.resolve(name.text()));
       }
     }

@@ -6,8 +6,12 @@ import io.countersign.protocol.evidence.internal.custody.RenewingBackups;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,31 +20,50 @@ import java.util.regex.Pattern;
  * has its node, ring and record, so a restored node also finds those of its former machine.
  *
  * @param sealedAt the ring at the file's record
- * @param sameSince the first record whose files have the same shares, locks and custodians
+ * @param lockedSince for each locked key, the first record whose files have its present share and
+ *     lock, and are of this copy
  * @param retiredBefore the last record that ended a share, lock or custodian of the node
  */
-record RenewedFile(BackupFile file, Ring sealedAt, long sameSince, long retiredBefore) {
+record RenewedFile(
+    BackupFile file, Ring sealedAt, Collection<Long> lockedSince, long retiredBefore) {
   /** A file's name, with the record that it claims. */
   record Name(String text, long record) {}
+
+  /** A locked share, as the files of one listed copy hold it. */
+  private record Locked(String copy, Custody.Lock lock, Set<String> sharings) {}
 
   static RenewedFile of(BackupFile file) {
     String first = file.records().get(0);
     Ring ring = Ring.pinned(first, KnownRing.fingerprint(first));
     Optional<Custody.Copy> before = Optional.empty();
-    long sameSince = 0;
+    Map<Locked, Long> since = new HashMap<>();
     long retiredBefore = 0;
     for (String record : file.records().subList(1, file.records().size())) {
       ring.take(ring.next(record));
       Optional<Custody.Copy> held = held(ring, file.header().party());
+      List<Locked> locked = held.map(copy -> locked(ring, copy)).orElse(List.of());
+      since.keySet().retainAll(locked);
+      locked.forEach(one -> since.putIfAbsent(one, ring.sequence()));
       if (held.isPresent() && !held.equals(before)) {
-        sameSince = ring.sequence();
         if (before.filter(was -> retires(held.get(), was)).isPresent()) {
-          retiredBefore = sameSince;
+          retiredBefore = ring.sequence();
         }
         before = held;
       }
     }
-    return new RenewedFile(file, ring, sameSince, retiredBefore);
+    return new RenewedFile(file, ring, Set.copyOf(since.values()), retiredBefore);
+  }
+
+  private static List<Locked> locked(Ring ring, Custody.Copy held) {
+    String copy = RenewingBackups.of(ring, held.party()).orElseThrow().id();
+    return held.locks().stream()
+        .map(
+            lock ->
+                new Locked(
+                    copy,
+                    lock,
+                    Set.copyOf(ring.key(lock.key()).orElseThrow().record().families().values())))
+        .toList();
   }
 
   private static Optional<Custody.Copy> held(Ring ring, String node) {
@@ -92,16 +115,25 @@ record RenewedFile(BackupFile file, Ring sealedAt, long sameSince, long retiredB
   }
 
   /**
-   * Returns the predecessors with the same locked shares, oldest first. The first has to stay,
-   * because nobody has opened this file's locks.
+   * Returns, for each locked key, the first usable predecessor with the same locked share. It has
+   * to stay, because nobody has opened this file's lock. It may hold retired shares of other keys,
+   * but those are harmless below a threshold, while a lost share cannot be brought back.
    */
-  List<Name> fallbacks(Collection<String> all) {
-    return held(sealedAt, file.header().party()).orElseThrow().locks().isEmpty()
-        ? List.of()
-        : predecessors(all).stream().filter(one -> one.record() >= sameSince).toList();
+  List<Name> fallbacks(Collection<String> all, Predicate<Name> usable) {
+    List<Name> earlier = predecessors(all);
+    return lockedSince.stream()
+        .flatMap(
+            since -> earlier.stream().filter(one -> one.record() >= since).filter(usable).limit(1))
+        .distinct()
+        .toList();
+  }
+
+  /** Returns true if a file has a retired share, or opens for a card that has left. */
+  boolean hasOldShares(Name earlier) {
+    return earlier.record() < retiredBefore;
   }
 
   boolean findsOldShares(Collection<String> all) {
-    return predecessors(all).stream().anyMatch(one -> one.record() < retiredBefore);
+    return predecessors(all).stream().anyMatch(this::hasOldShares);
   }
 }

@@ -285,7 +285,10 @@ final class Renewer {
       } else if (listing.percentUsed() >= NEARLY_FULL_PERCENT) {
         one.conditions.add(Condition.STORE_NEARLY_FULL);
       }
-      if (one.stored != null && !listing.names().contains(one.stored.name())) {
+      String stem = RenewedFile.stem(one.copy.party(), ring.genesis().hex());
+      if (one.stored == null
+          ? RenewedFile.names(stem, listing.names()).isEmpty()
+          : !listing.names().contains(one.stored.name())) {
         one.stored = null;
         one.receipt = "";
       }
@@ -293,12 +296,19 @@ final class Renewer {
       if (newest != null && !one.isStored()) {
         attempt(List.of(one), () -> send(one, newest, listing, now));
       }
-      if (listing.isAppendOnly()
-          && one.stored != null
-          && one.stored.findsOldShares(listing.names())) {
+      if (one.stored != null && findsOldShares(one.stored, listing)) {
         one.conditions.add(Condition.OLD_SHARES);
       }
     }
+  }
+
+  /** The listing is from before the pruning of a plain store, which leaves only the fallbacks. */
+  private boolean findsOldShares(RenewedFile stored, Listing listing) throws IOException {
+    return host.keepsOldShares(stored)
+        || (listing.isAppendOnly()
+            ? stored.findsOldShares(listing.names())
+            : stored.fallbacks(listing.names(), any -> true).stream()
+                .anyMatch(stored::hasOldShares));
   }
 
   /**
@@ -347,8 +357,8 @@ final class Renewer {
       throws IOException, InterruptedException {
     List<Name> replaced = new ArrayList<>(file.predecessors(listing.names()));
     // The store's first file may be from the node's former host, but only this host's is verified.
-    file.fallbacks(listing.names()).stream().findFirst().ifPresent(replaced::remove);
-    host.fallback(file).ifPresent(replaced::remove);
+    replaced.removeAll(file.fallbacks(listing.names(), any -> true));
+    replaced.removeAll(host.fallbacks(file));
     for (Name name : replaced) {
       if (Parties.require(file.sealedAt(), file.file().header().party()).role()
           == Role.COORDINATOR) {

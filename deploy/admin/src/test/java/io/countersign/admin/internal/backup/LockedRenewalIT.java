@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.host.KeptReceipts;
+import io.countersign.agent.ApproverCard;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.StoreFindings;
 import io.countersign.deploy.config.NodeConfig;
@@ -29,16 +30,20 @@ import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.Threshold;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -294,5 +299,165 @@ class LockedRenewalIT {
     assertThat(nextMinute()).isEmpty();
     assertThat(backups(vault)).isEqualTo(backups(out));
     assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void anUnrelatedChangeLeavesTheFirstFileOfALock() throws Exception {
+    // A custodian who is no approver leaves, so the lock stays as it is.
+    sign(people.add(RingChange.of(ring), "eve", List.of("basalt")));
+    copy =
+        new BackupPlan(
+                List.of(DEVICE),
+                List.of("ben", "cy", "eve"),
+                Optional.of(2),
+                Optional.empty(),
+                false,
+                true)
+            .copies(ring, BackupPlan.WordsCheck.NONE)
+            .get(0);
+    sign(RingChange.of(ring).custody(all -> all.with(copy)));
+    assertThat(nextDay()).isEmpty();
+    String good = backups(vault).get(0);
+    write(flipped(freshLock()));
+
+    sign(RingChange.of(ring).revoke("eve"));
+    assertThat(nextDay() + nextDay()).isEmpty();
+    assertThat(backups(vault)).hasSize(2).contains(good).isEqualTo(backups(out));
+    assertThat(findings()).contains("backup-store-unpruned");
+
+    Files.delete(vault.resolve(good));
+    assertThat(nextMinute()).isEmpty();
+    assertThat(findings()).contains("backup-store-unpruned");
+    Files.delete(out.resolve(good));
+    assertThat(nextMinute()).isEmpty();
+    assertThat(findings()).containsExactly("backup-store-plain");
+  }
+
+  @Test
+  void aReceiptEndsWithItsFileAcrossARestart() throws Exception {
+    assertThat(nextMinute()).isEmpty();
+    Files.delete(vault.resolve(backups(vault).get(0)));
+    store("case $1 in *uname*) echo host=vault;; umask*) exit 1;; *) sh -c \"$1\";; esac");
+    restart();
+
+    assertThat(nextMinute()).isNotEmpty();
+    assertThat(receipts().report(ring, DEVICE).stored()).isEmpty();
+  }
+
+  @Test
+  void aRememberedDigestDoesNotRefuseARestore() throws Exception {
+    List<ApproverCard.Agreement> cards =
+        List.of(Box.agreement(Box.freshKey()), Box.agreement(Box.freshKey()));
+    Custody.Copy theirs =
+        CopyEntries.renewing(
+            ring,
+            DEVICE,
+            2,
+            cards.stream()
+                .map(
+                    card ->
+                        new Custody.Custodian(
+                            "keeper-" + cards.indexOf(card),
+                            Octets.of(card.publicKey().getEncoded()).hex()))
+                .toList());
+    sign(RingChange.of(ring).custody(all -> all.with(theirs)));
+    assertThat(nextMinute()).isEmpty();
+    BackupFile file = BackupFile.read(out.resolve(backups(out).get(0)));
+    LockFile good = LockFile.read(Files.readAllBytes(shares().resolve(KEY + ".lock")));
+    Files.delete(folder.path().resolve("backup-locks-" + DEVICE));
+    write(flipped(good));
+    assertThat(nextDay()).isEmpty();
+    write(good);
+
+    KeyPieces pieces = new KeyPieces(file.header());
+    cards.forEach(card -> pieces.add(KeyPieces.open(file.header(), card).orElseThrow()));
+    RestorePreview preview = RestorePreview.of(folder, ring, file, pieces.key());
+    assertThat(preview.damage()).isEmpty();
+    assertThat(preview.doubt()).isPresent();
+
+    LockCheck.forget(folder, DEVICE);
+    assertThat(nextDay()).isEmpty();
+  }
+
+  private String prune(BackupFile file, Consumer<Map<String, byte[]>> forgery) throws Exception {
+    Map<String, byte[]> entries = new LinkedHashMap<>();
+    PartyContent.of(folder.node(DEVICE).config(), node)
+        .visit((name, content) -> entries.put(name, content.readAllBytes()));
+    forgery.accept(entries);
+    ShareCheck check = new ShareCheck();
+    for (Map.Entry<String, byte[]> one : entries.entrySet()) {
+      check.entry(one.getKey(), new ByteArrayInputStream(one.getValue()));
+    }
+    return VerifiedBackup.conclude(
+            RingFolder.of(home.resolve("prover"), ring.name()),
+            ring,
+            new BackupTrust(List.of(), Optional.empty(), false),
+            List.of(file),
+            Map.of(file, check),
+            /* locksOpened= */ true,
+            Listener.SILENT)
+        .get(0)
+        .prune();
+  }
+
+  private static Consumer<Map<String, byte[]>> setting(String line) {
+    return all ->
+        all.compute(
+            "node.conf",
+            (name, was) ->
+                (new String(was, StandardCharsets.UTF_8) + "\n" + line)
+                    .getBytes(StandardCharsets.UTF_8));
+  }
+
+  @Test
+  void onlyAFileThatRestoresItsNodeGivesTheCommandThatPrunes() throws Exception {
+    appendOnlyStore(10);
+    assertThat(nextDay() + nextDay()).isEmpty();
+    String newest = backups(vault).get(1);
+    BackupFile file = BackupFile.read(vault.resolve(newest));
+    NodeConfig other = NodeConfigReader.read(folder.node("basalt").config());
+    byte[] identity = Files.readAllBytes(other.identity());
+    byte[] agreement = Files.readAllBytes(other.agreement());
+    byte[] keystore = Files.readAllBytes(other.tls().keystore());
+    byte[] passphrase = Files.readAllBytes(other.tls().passphraseFile());
+
+    for (Consumer<Map<String, byte[]>> forgery :
+        List.<Consumer<Map<String, byte[]>>>of(
+            all -> all.remove("node.conf"),
+            all -> all.remove("keys/identity.pem"),
+            all -> all.put("keys/identity.pem", identity),
+            all -> all.put("keys/agreement.pem", agreement),
+            all -> all.put("keys//agreement.pem", agreement),
+            all -> {
+              all.replaceAll((name, was) -> name.endsWith(".p12") ? keystore : was);
+              all.put("keys/tls.passphrase", passphrase);
+            },
+            setting("node = basalt"),
+            setting("record.sha256 = \"" + "a".repeat(64) + "\""),
+            setting("device.shares = log"))) {
+      assertThatThrownBy(() -> prune(file, forgery)).hasMessageContaining("cannot be restored");
+    }
+
+    Process owner =
+        new ProcessBuilder(
+                "sh",
+                "-c",
+                "export HOME='%s' PATH='%s':$PATH; %s"
+                    .formatted(vault, BackupStoreIT.SCRIPT.getParent(), prune(file, all -> {})))
+            .start();
+    assertThat(owner.waitFor()).isZero();
+    assertThat(backups(vault)).containsExactly(newest);
+  }
+
+  @Test
+  void everyRolesTrueContentPassesAndAnEmptyOneDoesNot() throws Exception {
+    for (String name : folder.nodeNames()) {
+      Path conf = folder.node(name).config();
+      NodeCheck check = new NodeCheck();
+      PartyContent.of(conf, NodeConfigReader.read(conf)).visit(check);
+      check.require(ring, name, out);
+      assertThatThrownBy(() -> new NodeCheck().require(ring, name, out))
+          .hasMessageContaining("cannot be restored");
+    }
   }
 }
