@@ -18,10 +18,13 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.custody.AutomaticDrafts.Commit;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
+import io.countersign.protocol.internal.pause.PauseMessage;
+import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.internal.x509.CopyMessage;
 import io.countersign.protocol.reshare.internal.ReshareMessage;
 import io.countersign.protocol.testing.RecordRequests;
 import io.countersign.protocol.testing.TestConsents;
+import io.countersign.protocol.testing.TestPauses;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -161,6 +164,47 @@ class ReshareDeviceIT {
           .as("catching up is no damage")
           .noneMatch(p -> p.contains("key main"));
     }
+  }
+
+  @Test
+  void aDealerWaitsForTheNewHoldersReceiptOfEachPause() throws Exception {
+    List<String> all = IntStream.rangeClosed(1, 5).mapToObj(Bench::device).toList();
+    for (int index = 1; index <= 5; index++) {
+      start(index);
+    }
+    TestPeople people = new TestPeople(Bench.TEST_RING);
+    List<Custody.Holder> holders =
+        ReshareOrder.holders(ring.configuration(), Bench.mainKey().record());
+    apply(people.take(ring, RingChange.of(ring).reshare(MAIN, 2, holders.subList(0, 4))));
+    ReshareOrder shrink = ReshareOrder.pending(ring, MAIN, Instant.now()).orElseThrow();
+    Commit commit = new TestRun(ring, shrink, 1, all, this::reshare).finish();
+    TestResharing records = new TestResharing(Bench.TEST_RING);
+    apply(records.take(ring, records.draft(ring, List.of(commit), List.of(), Instant.now())));
+    for (String name : all) {
+      device(name).setup().vault().arm(open(name));
+    }
+    RingChange change = RingChange.of(ring);
+    List.of("ada", "bo", "cy").forEach(name -> people.add(change, name, all.subList(0, 4)));
+    apply(people.take(ring, change));
+    apply(people.upgrade(ring, 6));
+    apply(people.take(ring, RingChange.of(ring).reshare(MAIN, 2, holders)));
+    ReshareOrder grow = ReshareOrder.pending(ring, MAIN, Instant.now()).orElseThrow();
+    ReshareMessage deal =
+        new ReshareMessage.Deal(new TestRun(ring, grow, 2, all, this::reshare).run.header());
+    TestPauses pauses = new TestPauses(people, ring, Instant.now());
+    List<SignedPause> held = List.of(pauses.ofKey("ada"), pauses.ofKey("bo"));
+    held.forEach(
+        one -> ask("device-1", DeviceProtocol.enclose(new PauseMessage.Hold(one.text(), ""))));
+
+    for (SignedPause pause : held) {
+      assertThat(reshare("device-1", deal))
+          .isInstanceOfSatisfying(
+              ReshareMessage.Declined.class,
+              declined -> assertThat(declined.refusal().check()).isEqualTo("reshare:paused"));
+      String receipt = TestPauses.receipt(Bench.TEST_RING, "device-5", pause.id(), false);
+      ask("device-1", DeviceProtocol.enclose(new PauseMessage.Hold(pause.text(), receipt)));
+    }
+    assertThat(reshare("device-1", deal)).isInstanceOf(ReshareMessage.Dealt.class);
   }
 
   @Test
