@@ -6,7 +6,7 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.ChangeSettings;
 import io.countersign.admin.internal.change.RingUpdater;
-import io.countersign.admin.internal.device.Follower;
+import io.countersign.admin.internal.reshare.Follower;
 import io.countersign.admin.internal.session.Proposer;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.Deadline;

@@ -5,6 +5,7 @@ import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.join.WelcomeFile;
 import io.countersign.admin.internal.join.WordsCheck;
 import io.countersign.admin.internal.policy.Names;
+import io.countersign.admin.internal.reshare.Follower;
 import io.countersign.coordinator.StatusView;
 import io.countersign.coordinator.internal.assessment.Sign;
 import io.countersign.deploy.local.LocalRing;

@@ -1,4 +1,4 @@
-package io.countersign.admin.internal.device;
+package io.countersign.admin.internal.reshare;
 
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.policy.Names;
