@@ -5,6 +5,7 @@ import io.countersign.client.FormatException;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import java.io.IOException;
 import java.time.Instant;
@@ -21,7 +22,7 @@ import java.util.Optional;
 record GpgKeyring(SigningSession session, Optional<String> fixed) {
   /** Returns the key that signs when a tool names this signer. */
   GpgKey choose(Optional<String> signer) throws IOException, InterruptedException {
-    String wanted = signer.or(() -> fixed).orElseGet(session::defaultKey);
+    String wanted = signer.or(() -> fixed).orElseGet(() -> session.defaultKey(FormatGroup.OPENPGP));
     if (session.ring().key(wanted).isPresent()) {
       if (!fixed.orElse(wanted).equals(wanted)) {
         throw GpgArguments.refusal(

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /** The session of a CI job, which has only a connection file and an OIDC token. */
@@ -69,19 +70,28 @@ public record OidcSession(RingAccess access, Listener listener, EvidenceFetcher 
       String key,
       Listener listener)
       throws IOException, InterruptedException {
+    return ofChosenKey(connection, tokenFile, environment, ring -> key, listener);
+  }
+
+  /** As {@link #open}, for a key that is chosen once the ring's records are known. */
+  public static OidcSession ofChosenKey(
+      Path connection,
+      Optional<Path> tokenFile,
+      Map<String, String> environment,
+      Function<Ring, String> choice,
+      Listener listener)
+      throws IOException, InterruptedException {
     ConnectionFile file = ConnectionFile.read(connection);
-    String none = "no OIDC requester may use key '" + Name.printable(key) + "'";
     return open(
         file,
         tokenFile,
         environment,
-        (ring, job) ->
-            as(
-                requesters(ring, job, one -> one.keys().contains(key), none).get(0),
-                file,
-                ring,
-                job,
-                listener));
+        (ring, job) -> {
+          String key = choice.apply(ring);
+          String none = "no OIDC requester may use key '" + Name.printable(key) + "'";
+          String first = requesters(ring, job, one -> one.keys().contains(key), none).get(0);
+          return as(first, file, ring, job, listener);
+        });
   }
 
   /**

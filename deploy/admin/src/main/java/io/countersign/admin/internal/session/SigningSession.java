@@ -6,9 +6,13 @@ import io.countersign.admin.Listener;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.internal.policy.SigningRule;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** The part of a session that signing files needs, which a CI job has too. */
 public interface SigningSession extends AutoCloseable {
@@ -64,6 +68,23 @@ public interface SigningSession extends AutoCloseable {
             .map(Ring.KeySet::name)
             .toList();
     return ring().key(MAIN_KEY).isEmpty() && documents.size() == 1 ? documents.get(0) : MAIN_KEY;
+  }
+
+  /** Returns the only key that is limited to a format's group, unless main takes that format. */
+  default String defaultKey(FormatGroup group) {
+    return defaultKey(ring(), group).orElseGet(this::defaultKey);
+  }
+
+  /** Returns the only key that is limited to a group, or nothing if main takes that group. */
+  static Optional<String> defaultKey(Ring ring, FormatGroup group) {
+    Function<String, Optional<FormatGroup>> limit =
+        key -> FileLimits.of(ring.policy().limits(key)).map(FileLimits::group);
+    List<String> keys =
+        ring.keys().stream().filter(key -> !key.deleted()).map(Ring.KeySet::name).toList();
+    List<String> fitting =
+        keys.stream().filter(key -> limit.apply(key).equals(Optional.of(group))).toList();
+    boolean mainFits = keys.contains(MAIN_KEY) && limit.apply(MAIN_KEY).orElse(group) == group;
+    return mainFits || fitting.size() != 1 ? Optional.empty() : Optional.of(fitting.get(0));
   }
 
   /** As {@link #key}, for a key that is to sign. */

@@ -9,10 +9,12 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
@@ -50,10 +52,15 @@ public final class OidcOptions {
 
   public SigningSession open(String key, SigningOptions signing)
       throws IOException, InterruptedException {
+    return open(ring -> key, signing);
+  }
+
+  SigningSession open(Function<Ring, String> key, SigningOptions signing)
+      throws IOException, InterruptedException {
     if (signing.grant().isPresent()) {
       throw new CommandFailure(ExitCode.LOCAL, "a CI job has no grants: leave out --grant");
     }
-    return OidcSession.open(connection(), token, System.getenv(), key, Console::say);
+    return OidcSession.ofChosenKey(connection(), token, System.getenv(), key, Console::say);
   }
 
   /** Opens the session that signs with all of these keys: the job's, or else this machine's. */

@@ -45,6 +45,7 @@ import io.countersign.deploy.client.Document;
 import io.countersign.deploy.client.internal.RequestSpecs;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -52,6 +53,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -144,7 +147,8 @@ public final class SignCommand implements PlainCommand {
   @Option(
       names = "--key",
       paramLabel = "NAME",
-      description = "Name of the key (default: main, or else the only document key).")
+      description =
+          "Name of the key (default: main, or else the only key for the format, or the only document key).")
   private Optional<String> namedKey = Optional.empty();
 
   private String key = SigningSession.MAIN_KEY;
@@ -226,14 +230,18 @@ public final class SignCommand implements PlainCommand {
             options, Stream.concat(formats.inputs().stream(), oidc.inputs()).toArray(Path[]::new));
     List<SignatureOutput> targets = destinations().of(sources, format, inputs);
     targets.forEach(target -> target.signature().apartFromJson(options.json()));
+    FormatGroup group =
+        format
+            .flatMap(one -> FormatGroup.of(one.name().toLowerCase(Locale.ROOT), Map.of()))
+            .orElse(FormatGroup.RAW);
     try (SigningSession session =
         oidc.isGiven()
-            ? oidc.open(namedKey.orElse(key), signing)
+            ? oidc.open(ring -> keyOfJob(ring, group), signing)
             : Session.current(options.existing(), Console::say)) {
       if (session instanceof Session own) {
         ExpiryNotice.print(own, options.existing());
       }
-      Ring.KeySet keySet = chooseKey(session);
+      Ring.KeySet keySet = chooseKey(session, group);
       algorithm = fitted(algorithm, keySet);
       SigningKey signer = signer(session, format.map(FileFormat::name).orElse(""));
       if (sources.size() > 1) {
@@ -304,8 +312,26 @@ public final class SignCommand implements PlainCommand {
     return certificates.forFormat(key, format);
   }
 
-  private Ring.KeySet chooseKey(SigningSession session) {
-    key = namedKey.orElseGet(oidc.isGiven() ? () -> key : session::defaultKey);
+  private String keyOfJob(Ring ring, FormatGroup group) {
+    return namedKey
+        .or(() -> SigningSession.defaultKey(ring, group))
+        .orElse(SigningSession.MAIN_KEY);
+  }
+
+  private Ring.KeySet chooseKey(SigningSession session, FormatGroup group) {
+    key =
+        oidc.isGiven()
+            ? keyOfJob(session.ring(), group)
+            : namedKey.orElseGet(() -> session.defaultKey(group));
+    if (namedKey.isEmpty() && session.ring().key(key).isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "ring %s has no key '%s'; it has %s. Name one with --key, or its format with --as"
+              .formatted(
+                  session.ring().name(),
+                  key,
+                  session.ring().keys().stream().map(Ring.KeySet::name).toList()));
+    }
     return session.signingKey(key);
   }
 
@@ -374,7 +400,7 @@ public final class SignCommand implements PlainCommand {
     try (Session session = Session.open(options.existing(), Console::say)) {
       RecordSync.refresh(session);
       ExpiryNotice.print(session, options.existing());
-      Ring.KeySet keySet = chooseKey(session);
+      Ring.KeySet keySet = chooseKey(session, FormatGroup.RAW);
       algorithm = fitted(algorithm, keySet);
       Document document =
           byDigest.isPresent() ? byDigest.get() : source.read(RawSubject.hashes(algorithm));
