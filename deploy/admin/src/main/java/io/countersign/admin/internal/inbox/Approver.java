@@ -158,7 +158,7 @@ public final class Approver implements AutoCloseable {
   }
 
   /** Returns an approver for a further decision with the same card, which this one still owns. */
-  Approver again() {
+  public Approver again() {
     return new Approver(ring, card, inbox, records, () -> {});
   }
 

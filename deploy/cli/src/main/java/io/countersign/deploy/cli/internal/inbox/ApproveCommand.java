@@ -55,11 +55,11 @@ public final class ApproveCommand implements Callable<Integer> {
   @Mixin private ForOption behalf = new ForOption();
 
   @Parameters(
-      arity = "0..1",
+      arity = "0..*",
       paramLabel = "REQUEST",
       description =
-          "The request id, or a unique prefix of it (default at a terminal: choose from your inbox).")
-  private String request = "";
+          "The request id, or a unique prefix of it (default at a terminal: choose from your inbox). Several are shown and approved one after another.")
+  private List<String> requests = new ArrayList<>();
 
   @Mixin private DocumentOptions document = new DocumentOptions();
 
@@ -98,7 +98,12 @@ public final class ApproveCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, "--valid-for must be at least 1m, so that the devices get it in time");
     }
-    if (request.isEmpty()
+    requests.removeIf(String::isEmpty);
+    if (requests.size() > 1 && (options.json() || digest.isPresent())) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--format json and --digest go with one request: name only one");
+    }
+    if (requests.isEmpty()
         && (yes || options.json() || options.isNonInteractive() || terminal().isEmpty())) {
       throw new CommandFailure(
           ExitCode.LOCAL,
@@ -106,16 +111,24 @@ public final class ApproveCommand implements Callable<Integer> {
     }
     Optional<String> principal = behalf.principal();
     try (Approver person = options.open()) {
-      String id =
-          request.isEmpty()
-              ? choose(
-                  InboxListing.fetch(person, /* all= */ false, Console::say).choices(),
-                  terminal().orElseThrow())
-              : request;
-      Selection selected = Selection.toDecide(person, id, principal);
-      return selected instanceof ReleaseBatches release
-          ? approve(person, release)
-          : approve(person, (Selection.Single) selected);
+      List<String> ids =
+          requests.isEmpty()
+              ? List.of(
+                  choose(
+                      InboxListing.fetch(person, /* all= */ false, Console::say).choices(),
+                      terminal().orElseThrow()))
+              : requests;
+      int exit = ExitCode.DONE.code();
+      for (String id : ids) {
+        Approver one = person.again();
+        Selection selected = Selection.toDecide(one, id, principal);
+        int code =
+            selected instanceof ReleaseBatches release
+                ? approve(one, release)
+                : approve(one, (Selection.Single) selected);
+        exit = Math.max(exit, code);
+      }
+      return exit;
     }
   }
 
