@@ -105,6 +105,12 @@ public final class RingMaking {
         plan -> LocalPlan.startingAt(recordVersion, plan));
   }
 
+  /** Returns a copy that changes each plan, after its record version is set. */
+  public RingMaking changing(UnaryOperator<Plan> change) {
+    return new RingMaking(
+        home, say, clock, hosts, people, hasDealer, plan -> change.apply(versioned.apply(plan)));
+  }
+
   /**
    * Creates a ring, first waiting for any other process that is creating it.
    *

@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.time.internal.Durations;
 import java.time.Duration;
@@ -113,7 +114,9 @@ public final class RoomScript {
                   String.join(" and ", key.algorithms().keySet()),
                   quorums(key),
                   key.hasDealer() ? "; dealt by " + plan.leadOf(key) : "; no dealer",
-                  key.digestOnly() && key.purposes().contains(Purposes.DOCUMENT)
+                  key.digestOnly()
+                          && key.purposes().contains(Purposes.DOCUMENT)
+                          && !FileLimits.areIn(access.policy().limits(key.name()))
                       ? "; signs any bytes, also by digest"
                       : "",
                   key.existed() ? existed(key) : ""));

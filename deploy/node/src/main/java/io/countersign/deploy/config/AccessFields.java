@@ -344,7 +344,7 @@ final class AccessFields {
     for (Map.Entry<String, String> mode : unlockModes.entrySet()) {
       policy = policy.custody(custody -> custody.withUnlock(mode.getKey(), mode.getValue()));
     }
-    return new PlanAccess(policy, administrator, temporary.toSeconds());
+    return new PlanAccess(policy, administrator, temporary.toSeconds(), null);
   }
 
   private static boolean hasSpare(PlanKey key, List<Plan.Agent> agents) {

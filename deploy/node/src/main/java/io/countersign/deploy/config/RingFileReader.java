@@ -1,9 +1,11 @@
 package io.countersign.deploy.config;
 
 import com.typesafe.config.Config;
+import io.countersign.coordinator.internal.assessment.RecommendedRing;
 import io.countersign.deploy.config.internal.CertificateReader;
 import io.countersign.deploy.config.internal.Hocon;
 import io.countersign.deploy.config.internal.HoconFields;
+import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.PlanGuard;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Reads a ring file, the hand-written HOCON description of a new ring, into a ceremony plan. The
@@ -106,15 +109,28 @@ public final class RingFileReader {
         fields.has("manufacturers")
             ? fields.objects("manufacturers").stream().map(this::manufacturer).toList()
             : List.of();
+    Optional<SetupBlock> setup = SetupBlock.read(fields, problems);
     fields.close();
     List<Plan.Agent> entitled = policy.limited(keyFields.entitled(agents, keys), keys);
     PlanAccess access =
         hasPolicy
             ? policy.access(entitled, keys, makers, hasSites && version >= STARTS_UPGRADED)
             : PlanAccess.NONE;
+    if (setup.isPresent()) {
+      if (!hasSites || version < RecommendedRing.VERSION.ringFile()) {
+        problems.add(
+            "setup needs sites, and 'version = "
+                + RecommendedRing.VERSION.ringFile()
+                + "' at the top of the file");
+      } else if (problems.isEmpty()) {
+        setup.get().check(access.policy(), seats.stream().map(Plan.Seat::name).toList(), problems);
+      }
+      access = access.asRecommended();
+    }
     int planVersion =
         ChosenVersion.ofRingFile(version)
-            .map(chosen -> access.versionLike(chosen.plan()))
+            .map(ChosenVersion::plan)
+            .map(access::versionLike)
             .orElseGet(access::version);
     String whole = access.nonce(nonce);
     long from = issued.getEpochSecond();

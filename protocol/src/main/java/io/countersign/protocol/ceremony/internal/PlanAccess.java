@@ -1,14 +1,17 @@
 package io.countersign.protocol.ceremony.internal;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Enrolment;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.internal.form.MayLack;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a plan of version 2 adds to one of version 1: the access policy of the new ring, and the
@@ -23,8 +26,15 @@ import java.util.Optional;
  * @param administrator compact JWS of the enrolment whose card signs the temporary certificates;
  *     empty if a key that the table generates signs them
  * @param temporarySeconds the validity of the temporary certificates, from the plan's issue time
+ * @param recommended true if each site must name a token and a backup store, or decline them.
+ *     Otherwise null, so that releases before 0.7.0 can read the plan
  */
-public record PlanAccess(AccessPolicy policy, String administrator, long temporarySeconds) {
+@MayLack("recommended")
+public record PlanAccess(
+    AccessPolicy policy,
+    String administrator,
+    long temporarySeconds,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean recommended) {
   /** The version of plans that have these terms. */
   public static final int PLAN_VERSION = 2;
 
@@ -36,7 +46,12 @@ public record PlanAccess(AccessPolicy policy, String administrator, long tempora
 
   /** Returns terms without an administrator's card. */
   public static PlanAccess of(AccessPolicy policy) {
-    return new PlanAccess(policy, "", Duration.ofDays(1).toSeconds());
+    return new PlanAccess(policy, "", Duration.ofDays(1).toSeconds(), null);
+  }
+
+  /** Returns these terms for the recommended ring. */
+  public PlanAccess asRecommended() {
+    return new PlanAccess(policy, administrator, temporarySeconds, true);
   }
 
   /** Returns a plan's terms. */

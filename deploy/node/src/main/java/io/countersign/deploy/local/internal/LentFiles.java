@@ -2,6 +2,7 @@ package io.countersign.deploy.local.internal;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -19,7 +20,7 @@ public final class LentFiles implements Closeable {
   private static final Path RUN = Path.of("/run");
 
   private final String user;
-  private final Map<Path, Path> originals = new LinkedHashMap<>();
+  private final Map<Path, String> originals = new LinkedHashMap<>();
 
   public LentFiles(String user) {
     this.user = user;
@@ -34,18 +35,27 @@ public final class LentFiles implements Closeable {
     if (control.isRedirectable()) {
       return file.toAbsolutePath();
     }
+    try (InputStream in = Files.newInputStream(file)) {
+      return write(in, file.toString());
+    }
+  }
+
+  /**
+   * Returns a file with this content.
+   *
+   * @param name stands for it in messages
+   */
+  public Path write(InputStream content, String name) throws IOException {
     Path folder =
         Files.createTempDirectory(
             Files.isWritable(RUN) ? RUN : Path.of(System.getProperty("java.io.tmpdir")),
             "countersign-");
     // The units have that user too, but can neither list the folder nor see the command line.
     Path copy = folder.resolve(UUID.randomUUID().toString());
-    originals.put(copy, file);
+    originals.put(copy, name);
     folder.toFile().deleteOnExit();
     copy.toFile().deleteOnExit();
-    try (var in = Files.newInputStream(file)) {
-      Files.copy(in, copy);
-    }
+    Files.copy(content, copy);
     Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("r--------"));
     Files.setOwner(
         copy, FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(user));
@@ -56,8 +66,8 @@ public final class LentFiles implements Closeable {
   /** Returns a message that names the originals in place of the copies. */
   public String withOriginals(String line) {
     String text = line;
-    for (Map.Entry<Path, Path> one : originals.entrySet()) {
-      text = text.replace(one.getKey().toString(), one.getValue().toString());
+    for (Map.Entry<Path, String> one : originals.entrySet()) {
+      text = text.replace(one.getKey().toString(), one.getValue());
     }
     return text;
   }

@@ -1,0 +1,283 @@
+package io.countersign.deploy.config.internal;
+
+import com.typesafe.config.ConfigUtil;
+import io.countersign.client.internal.OidcIssuer;
+import io.countersign.coordinator.internal.assessment.RecommendedRing;
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The block {@code setup} of a ring file: what the recommended ring gets after its ceremony.
+ *
+ * @param formats values of {@code sign --as}
+ * @param publisher the OpenPGP user ID, whose name is also the subject of the certificate request
+ * @param custodians people of the ring, or paths of enrolment files; none for a ring on one machine
+ * @param refresh the time between reminders to refresh
+ * @param published the public key or certificate of an imported key
+ */
+public record SetupBlock(
+    List<String> formats,
+    String publisher,
+    List<String> custodians,
+    Duration refresh,
+    Optional<Path> published,
+    Optional<Ci> ci) {
+  public static final String BLOCK = "setup";
+
+  /** The CI systems for which a workflow can be written. */
+  public enum CiSystem {
+    GITHUB,
+    GITLAB;
+
+    public String label() {
+      return name().toLowerCase(Locale.ROOT);
+    }
+  }
+
+  /**
+   * The repository whose tags may ask for signatures.
+   *
+   * @param client the address from which jobs download the client archive
+   */
+  public record Ci(
+      CiSystem system,
+      String repository,
+      String id,
+      String issuer,
+      String client,
+      String clientSha256) {}
+
+  /**
+   * Returns typed formats in their normal form, each once.
+   *
+   * @throws IllegalArgumentException if one is unknown, or there is none
+   */
+  public static List<String> formats(List<String> typed) {
+    List<String> known =
+        Stream.of(FormatGroup.values()).flatMap(group -> group.formats().stream()).toList();
+    List<String> formats =
+        typed.stream()
+            .flatMap(Pattern.compile("[,\\s]+")::splitAsStream)
+            .filter(one -> !one.isEmpty())
+            .map(one -> one.toLowerCase(Locale.ROOT))
+            .distinct()
+            .toList();
+    Optional<String> unknown = formats.stream().filter(one -> !known.contains(one)).findFirst();
+    if (formats.isEmpty() || unknown.isPresent()) {
+      throw new IllegalArgumentException(
+          "%s: name some of %s"
+              .formatted(
+                  unknown
+                      .map(one -> "there is no format '" + Name.printable(one) + "'")
+                      .orElse("no format is named"),
+                  String.join(", ", known)));
+    }
+    return formats;
+  }
+
+  public static FormatGroup group(String format) {
+    return FormatGroup.of(format, Map.of()).orElseThrow();
+  }
+
+  /** Returns the groups of these formats, in their order. */
+  public static List<FormatGroup> groups(List<String> formats) {
+    return formats.stream().map(SetupBlock::group).distinct().toList();
+  }
+
+  public List<FormatGroup> groups() {
+    return groups(formats);
+  }
+
+  /** Returns the first key that is limited to a group. */
+  public static Optional<String> keyOf(FormatGroup group, AccessPolicy policy) {
+    return policy.limits().stream()
+        .filter(one -> FileLimits.of(one).filter(files -> files.group() == group).isPresent())
+        .map(AccessPolicy.Limits::name)
+        .findFirst();
+  }
+
+  /** Reads the block of a ring file that has been checked, if it has one. */
+  public static Optional<SetupBlock> in(Path ringFile) {
+    ProblemList problems = new ProblemList();
+    HoconFields file =
+        new HoconFields(
+            Hocon.parse(ringFile, problems::add),
+            "",
+            ringFile.toAbsolutePath().resolveSibling(""),
+            problems);
+    Optional<SetupBlock> setup = read(file, problems);
+    if (!problems.isEmpty()) {
+      throw new ConfigException(ProblemList.message("Cannot use " + ringFile, problems.all()));
+    }
+    return setup;
+  }
+
+  /** Reads the block, if the file has one. */
+  public static Optional<SetupBlock> read(HoconFields file, ProblemList problems) {
+    if (!file.has(BLOCK)) {
+      return Optional.empty();
+    }
+    HoconFields fields = file.object(BLOCK);
+    List<String> formats = List.of();
+    try {
+      formats = formats(fields.texts("formats"));
+    } catch (IllegalArgumentException e) {
+      problems.add("setup.formats: " + e.getMessage());
+    }
+    SetupBlock setup =
+        new SetupBlock(
+            formats,
+            fields.text("publisher"),
+            fields.texts("custodians").stream()
+                .map(one -> Name.isValid(one) ? one : fields.base().resolve(one).toString())
+                .toList(),
+            fields.duration(
+                "refresh-every",
+                RecommendedRing.REFRESH,
+                Duration.ofSeconds(Custody.Storage.MIN_REFRESH_SECONDS),
+                Duration.ofSeconds(Custody.Storage.MAX_REFRESH_SECONDS)),
+            fields.has("published") ? Optional.of(fields.path("published")) : Optional.empty(),
+            fields.has("ci") ? Optional.of(ci(fields.object("ci"), problems)) : Optional.empty());
+    fields.close();
+    return Optional.of(setup);
+  }
+
+  private static Ci ci(HoconFields fields, ProblemList problems) {
+    String system =
+        fields.oneOf("system", "", Stream.of(CiSystem.values()).map(CiSystem::label).toList());
+    Ci ci =
+        new Ci(
+            system.equals(CiSystem.GITLAB.label()) ? CiSystem.GITLAB : CiSystem.GITHUB,
+            fields.text("repository"),
+            fields.text("repository-id"),
+            fields.text("issuer"),
+            fields.text("client"),
+            fields.text("client-sha256").toLowerCase(Locale.ROOT));
+    fields.close();
+    if (!isRepositoryId(ci.id())) {
+      problems.add("setup.ci.repository-id must be the repository's number");
+    }
+    if (!isPlainUrl(ci.repository()) || !isPlainUrl(ci.issuer()) || !isPlainUrl(ci.client())) {
+      problems.add("setup.ci: repository, issuer and client must be https:// URLs without a '$'");
+    }
+    if (!ci.clientSha256().matches("[0-9a-f]{64}")) {
+      problems.add("setup.ci.client-sha256 must be 64 hex digits");
+    }
+    return ci;
+  }
+
+  public static boolean isRepositoryId(String text) {
+    return text.matches("[1-9][0-9]{0,17}");
+  }
+
+  /** Returns true for a secure URL in which no CI system would expand a variable. */
+  public static boolean isPlainUrl(String url) {
+    return OidcIssuer.isSecure(url) && !url.contains("$");
+  }
+
+  /** Adds the ways in which the block does not fit the rest of its file. */
+  public void check(AccessPolicy policy, List<String> parties, ProblemList problems) {
+    for (FormatGroup group : groups()) {
+      if (keyOf(group, policy).isEmpty()) {
+        problems.add(
+            "setup.formats: no key has limits { format = %s }: add one, or remove its formats"
+                .formatted(group.label()));
+      }
+    }
+    Set<String> cards = new HashSet<>();
+    for (String custodian : custodians) {
+      try {
+        cards.add(card(custodian, policy).agreementKey());
+      } catch (ConfigException | EvidenceException e) {
+        problems.add("setup.custodians: " + e.getMessage());
+      }
+    }
+    if (problems.isEmpty()
+        && (cards.size() < custodians.size() || cards.size() < RecommendedRing.CUSTODIANS_NEEDED)) {
+      problems.add("setup.custodians needs at least two cards, each once");
+    }
+    if (ci.isPresent()
+        && (parties.contains(RecommendedRing.CI_REQUESTER)
+            || policy.person(RecommendedRing.CI_REQUESTER).isPresent())) {
+      problems.add(
+          "the CI requester is named " + RecommendedRing.CI_REQUESTER + ": rename the other party");
+    }
+  }
+
+  /** Returns the card of a custodian. */
+  public static Enrolment card(String custodian, AccessPolicy policy) {
+    if (!Name.isValid(custodian)) {
+      return EnrolmentFile.read(Path.of(custodian)).enrolment();
+    }
+    return Enrolment.verified(
+        policy
+            .person(custodian)
+            .orElseThrow(
+                () ->
+                    new ConfigException(
+                        custodian + " is none of the people: name one, or an enrolment file"))
+            .enrolment());
+  }
+
+  /** Returns the block as {@code ring init} writes it. */
+  public String text() {
+    StringBuilder text =
+        new StringBuilder(
+            """
+
+            # This follows the ceremony, with approvals. Sites must name a token and a backup store when they join.
+            setup {
+              formats = [ %s ]
+              publisher = %s
+              custodians = [ %s ]  # any two of them open a backup
+              refresh-every = %d days
+            """
+                .formatted(
+                    String.join(", ", formats),
+                    ConfigUtil.quoteString(publisher),
+                    custodians.stream()
+                        .map(ConfigUtil::quoteString)
+                        .collect(Collectors.joining(", ")),
+                    refresh.toDays()));
+    published.ifPresent(
+        file -> text.append("  published = " + ConfigUtil.quoteString(file.toString()) + "\n"));
+    ci.ifPresent(
+        one ->
+            text.append(
+                """
+                  ci {
+                    system = %s
+                    repository = %s
+                    repository-id = %s
+                    issuer = %s
+                    client = %s
+                    client-sha256 = "%s"
+                  }
+                """
+                    .formatted(
+                        one.system().label(),
+                        ConfigUtil.quoteString(one.repository()),
+                        one.id(),
+                        ConfigUtil.quoteString(one.issuer()),
+                        ConfigUtil.quoteString(one.client()),
+                        one.clientSha256())));
+    return text + "}\n";
+  }
+}
