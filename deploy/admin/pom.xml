@@ -78,6 +78,16 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- The set-up copies the Action and the component into a team's repository. -->
+        <directory>../ci</directory>
+        <targetPath>io/countersign/admin/internal/setup</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>

@@ -207,6 +207,15 @@ final class BackupStore {
     return listing(there);
   }
 
+  /** Refuses a store that would take no file. */
+  void requireRoom(Listing listing) throws IOException, InterruptedException {
+    if (!listing.isAppendOnly()) {
+      change("touch .trial && rm .trial || exit " + EXIT_FULL);
+    } else if (listing.percentUsed() >= 100) {
+      throw failure(Trouble.FULL, "leads to a full store: have its owner make room");
+    }
+  }
+
   List<String> names() throws IOException, InterruptedException {
     return isAppendOnly() ? list().names() : lines("ls");
   }

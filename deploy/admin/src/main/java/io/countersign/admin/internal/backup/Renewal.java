@@ -82,12 +82,7 @@ public final class Renewal {
     if (via.isEmpty() && output.isEmpty()) {
       return stored(folder);
     }
-    String command = via.isPresent() ? via.get().strip() : stored(folder).via();
-    if (command.isEmpty() || command.length() > MAX_COMMAND || command.lines().count() > 1) {
-      throw new AdminException(
-          Reason.LOCAL,
-          "--via takes a command of one line and at most 4096 characters, such as 'ssh USER@HOST'");
-    }
+    String command = checked(via.isPresent() ? via.get() : stored(folder).via());
     Ring ring = ring(folder);
     if (Renewer.nodes(folder, ring).isEmpty()) {
       throw new AdminException(
@@ -95,9 +90,51 @@ public final class Renewal {
           "record %d lists no renewing backup of a node of this machine: run 'countersign backup --all --renew --custodians NAMES' where a requester is"
               .formatted(ring.sequence()));
     }
+    return store(folder, command, output);
+  }
+
+  private static String checked(String via) {
+    String command = via.strip();
+    if (command.isEmpty() || command.length() > MAX_COMMAND || command.lines().count() > 1) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "--via takes a command of one line and at most 4096 characters, such as 'ssh USER@HOST'");
+    }
+    return command;
+  }
+
+  /**
+   * Checks that a store would take this host's backups, before the host has any key.
+   *
+   * @param coordinators their hosts cannot be stores
+   */
+  public static void tryStore(String via, List<String> coordinators, Listener listener)
+      throws IOException, InterruptedException {
+    BackupStore store = new BackupStore(checked(via));
+    BackupStore.Listing listing = store.requireElsewhere(coordinators);
+    store.requireRoom(listing);
+    listener.progress(
+        listing.isAppendOnly()
+            ? "the backup store answers, and is append-only"
+            : "warning: the backup store gives this host a shell, so its thief could delete the backups: see docs/operate/backups.md#an-append-only-store");
+  }
+
+  /** Stores the choice of a new host, whose renewal begins once a record lists its backups. */
+  public static void prepare(RingFolder folder, String via) throws IOException {
+    Settings unused = store(folder, checked(via), Optional.empty());
+  }
+
+  /** Returns true if this machine has a store. */
+  public static boolean isSetUp(RingFolder folder) {
+    return Files.exists(file(folder));
+  }
+
+  private static Settings store(RingFolder folder, String command, Optional<Path> output)
+      throws IOException {
     Path directory =
         output
-            .orElseGet(() -> folder.path().resolve("../../" + ring.name() + ".backups"))
+            .orElseGet(
+                () -> folder.path().resolve("../../" + folder.path().getFileName() + ".backups"))
             .toAbsolutePath()
             .normalize();
     Sealer unused = new Sealer(folder, directory, Listener.SILENT);
@@ -224,7 +261,7 @@ public final class Renewal {
   }
 
   private static Optional<Finding> finding(RingFolder folder, Ring ring, String node) {
-    boolean isSetUp = Files.exists(file(folder));
+    boolean isSetUp = isSetUp(folder);
     Step step =
         isSetUp
             ? Step.run("backup", "seal", "--follow")

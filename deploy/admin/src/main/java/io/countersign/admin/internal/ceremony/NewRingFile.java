@@ -3,9 +3,11 @@ package io.countersign.admin.internal.ceremony;
 import com.typesafe.config.ConfigUtil;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.deploy.ceremony.PlanFile;
+import io.countersign.deploy.ceremony.internal.ReleaseKeys;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.Problems;
 import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.deploy.config.internal.Site;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.internal.ChosenVersion;
@@ -26,7 +28,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The ring file that {@code ring init} writes: sites, people and one document key.
+ * The ring file that {@code ring init} writes: sites, people, and either one document key or the
+ * keys and the set-up of the recommended ring.
  *
  * @param sites each as {@code NAME=HOST[:PORT][,HOST]}
  * @param people their enrolment requests
@@ -45,8 +48,18 @@ public record NewRingFile(
     int bits,
     int coordinators,
     boolean unlinked,
-    Optional<ChosenVersion> version) {
+    Optional<ChosenVersion> version,
+    Optional<Recommended> recommended) {
+
+  /** What the recommended ring has in place of {@code key} and {@code type}. */
+  public record Recommended(ReleaseKeys keys, SetupBlock setup) {}
+
   private static final String HEADING = "No ring file was written";
+  private static final String RELEASE_KEYS =
+      """
+        # Each of these signs one group of formats, and only files that approvers have compared.
+        # With unlock = request, only approvers' cards open a key's shares, and lost cards lose it despite backups.
+      """;
   private static final String TEMPLATE =
       """
       # Review this file together before the ceremony. All settings are in docs/setup/ceremony.md.
@@ -70,7 +83,7 @@ public record NewRingFile(
 
       keys = [
         { name = swa, purpose = admin, %s }  # signs only changes to the ring
-        { name = %s, purpose = document, %s }
+      %s
       ]
       """;
 
@@ -115,15 +128,18 @@ public record NewRingFile(
     }
     problems.throwIfAny(HEADING);
     return TEMPLATE.formatted(
-        version.map(ChosenVersion::ringFile).orElse(3),
-        word(ring),
-        sites.size() / 2 + 1,
-        String.join("\n", siteLines),
-        String.join("\n", peopleLines),
-        operator(),
-        setting(adminType),
-        word(key),
-        setting(type));
+            version.map(ChosenVersion::ringFile).orElse(3),
+            word(ring),
+            sites.size() / 2 + 1,
+            String.join("\n", siteLines),
+            String.join("\n", peopleLines),
+            operator(),
+            setting(adminType),
+            recommended
+                .map(one -> RELEASE_KEYS + String.join("\n", one.keys().lines()))
+                .orElse(
+                    "  { name = %s, purpose = document, %s }".formatted(word(key), setting(type))))
+        + recommended.map(one -> one.setup().text()).orElse("");
   }
 
   private String setting(KeyType of) {

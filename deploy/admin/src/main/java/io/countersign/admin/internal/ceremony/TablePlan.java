@@ -3,12 +3,14 @@ package io.countersign.admin.internal.ceremony;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.Records;
 import io.countersign.deploy.ceremony.TableRun;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -51,6 +53,27 @@ public record TablePlan(Path home, InetSocketAddress listen, Clock clock, Listen
               .formatted(fresh.ring(), folder.ring().path()));
     }
     return fresh;
+  }
+
+  /**
+   * Returns true if the ceremony of this plan's ring file has ended here, and its requester has its
+   * keys.
+   */
+  public boolean isFinished(Plan fresh) throws IOException {
+    CeremonyFolder folder = CeremonyFolder.of(home, fresh.ring());
+    Optional<Plan> known = folder.known().filter(plan -> !plan.addsKeys());
+    if (!folder.ring().hasRequester()
+        || known.filter(one -> !isArchived(one, folder)).isPresent()) {
+      return false;
+    }
+    if (known.isPresent()) {
+      folder.leave(known.get().seats());
+    }
+    try (Session session = Session.open(folder.ring())) {
+      Ring ring = session.ring();
+      return fresh.seats().stream().allMatch(seat -> ring.party(seat.name()).isPresent())
+          && fresh.keys().stream().allMatch(key -> ring.key(key.name()).isPresent());
+    }
   }
 
   /** Returns true if the table has ended, and was interrupted while it cleaned up. */

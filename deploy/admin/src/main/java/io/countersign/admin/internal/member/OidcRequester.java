@@ -63,17 +63,26 @@ public record OidcRequester(
           "organization_id",
           "organization_slug");
 
-  public ChangeResult apply(RingUpdater updater) throws IOException, InterruptedException {
+  /** Adds the requester to a change that has other parts too. */
+  public void addTo(RingChange change, Ring ring) throws IOException, InterruptedException {
+    RingChange unused = change(change, ring, identity(ring));
+  }
+
+  private OidcIdentity identity(Ring ring) throws IOException, InterruptedException {
     require(
         Name.isValid(name),
         "with --oidc-issuer, give the requester's name: 1 to 32 of a-z, 0-9 and '-'");
     require(OidcIssuer.isSecure(issuer), "--oidc-issuer must be an https:// URL");
-    Map<String, String> required = required(updater.ring());
-    OidcIdentity identity = new OidcIdentity(issuer, issuerKeys(), required);
+    Map<String, String> required = required(ring);
+    return new OidcIdentity(issuer, issuerKeys(), required);
+  }
+
+  public ChangeResult apply(RingUpdater updater) throws IOException, InterruptedException {
+    OidcIdentity identity = identity(updater.ring());
     Octets genesis = updater.ring().genesis();
     boolean binds = JobCredential.bindsKey(identity, genesis);
     return updater.apply(
-        ring -> change(ring, identity),
+        ring -> change(RingChange.of(ring), ring, identity),
         binds
             ? List.of(
                 "Its jobs must fetch their tokens themselves, as on GitHub Actions."
@@ -151,8 +160,7 @@ public record OidcRequester(
         .anyMatch(value -> !value.endsWith("*") || value.matches("([^/]+/|[^:]+:[^:]+:).*"));
   }
 
-  private RingChange change(Ring ring, OidcIdentity identity) {
-    RingChange change = RingChange.of(ring);
+  private RingChange change(RingChange change, Ring ring, OidcIdentity identity) {
     if (ring.revokes(name) || JobRequests.identity(ring.policy(), name).isEmpty()) {
       PartyChanges.requireUnused(ring, name);
       require(!keys.isEmpty(), "name the keys that its jobs may use with --key");

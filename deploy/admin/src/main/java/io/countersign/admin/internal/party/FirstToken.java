@@ -20,7 +20,8 @@ import java.util.Optional;
 public record FirstToken(Optional<TokenChoice> choice, Listener listener) {
   public static final FirstToken NONE = new FirstToken(Optional.empty(), Listener.SILENT);
 
-  private static boolean protects(Role role) {
+  /** Returns true if a node of this role has secrets that a token protects. */
+  public static boolean protects(Role role) {
     return role == Role.DEVICE || role == Role.AGENTS;
   }
 

@@ -6,6 +6,7 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.change.ImportedCertificates;
 import io.countersign.admin.internal.host.RingHome;
 import io.countersign.deploy.ceremony.RingMaking;
+import io.countersign.deploy.ceremony.internal.ReleaseKeys;
 import io.countersign.deploy.keyfile.internal.OpenPgpIdentity;
 import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingFolder;
@@ -28,6 +29,7 @@ import java.util.function.Supplier;
  * @param shape asked only if the ring is created, so that it cannot fail an existing ring
  * @param noDealer true to make both keys Ed25519
  * @param version empty for the oldest record version that fits
+ * @param recommended the keys of the recommended ring, in place of one document key
  * @param stages hears the title of each stage
  * @param details hears the steps within one
  */
@@ -39,6 +41,7 @@ public record RingCreation(
     boolean noDealer,
     Optional<ChosenVersion> version,
     FirstPeople people,
+    Optional<ReleaseKeys> recommended,
     Listener stages,
     Listener details) {
 
@@ -51,7 +54,10 @@ public record RingCreation(
     RingPlan plan = shape.get();
     try {
       List<OpenPgpIdentity> identities = new ArrayList<>();
-      LocalPlan.Main main = noDealer ? mainWithoutDealer() : existing.main(plan, identities::add);
+      LocalPlan.Main main =
+          noDealer && !(recommended.isPresent() && existing.isAsked())
+              ? mainWithoutDealer()
+              : existing.main(plan, identities::add);
       if (existing.isAsked()
           && version
               .filter(one -> !KeyType.ofBits(main.bits()).isImportableIn(one.records()))
@@ -65,6 +71,15 @@ public record RingCreation(
               .approvedBy(people.people(here));
       if (version.isPresent()) {
         making = making.startingAt(version.get().records());
+      }
+      if (recommended.isPresent()) {
+        ReleaseKeys keys =
+            existing.isAsked()
+                ? recommended
+                    .get()
+                    .importing(new ReleaseKeys.Imported(main.bits(), main.existing()))
+                : recommended.get();
+        making = making.changing(keys::replaceIn);
       }
       RingFolder made = (noDealer ? making.withoutDealer() : making).make(plan, main);
       ImportedCertificates.keep(made, identities);

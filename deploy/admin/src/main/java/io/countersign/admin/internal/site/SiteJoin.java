@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.site;
 
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.backup.Renewal;
 import io.countersign.admin.internal.ceremony.Ceremonies;
 import io.countersign.admin.internal.ceremony.CeremonyFailure;
 import io.countersign.admin.internal.ceremony.LocalSeats;
@@ -20,6 +21,7 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.net.HostRoutes;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -36,13 +38,16 @@ import java.util.Optional;
 /**
  * One host's part in the ceremony of a ring with sites: its checks, its seats, and its nodes' final
  * configuration. It can be repeated after an interruption, and after success.
+ *
+ * @param store the command that reaches the host's backup store
  */
-public record SiteJoin(Plan plan, Sites.Host host, Path home, FirstToken token) {
+public record SiteJoin(
+    Plan plan, Sites.Host host, Path home, FirstToken token, Optional<String> store) {
   /** In the ring's directory: the plan, as the mark that a host's nodes are complete. */
   private static final String JOINED = ".joined";
 
   public SiteJoin(Plan plan, Sites.Host host, Path home) {
-    this(plan, host, home, FirstToken.NONE);
+    this(plan, host, home, FirstToken.NONE, Optional.empty());
   }
 
   /**
@@ -89,6 +94,24 @@ public record SiteJoin(Plan plan, Sites.Host host, Path home, FirstToken token) 
         .toList();
   }
 
+  /** Returns true if the plan is of the recommended ring, and this host has not finished it. */
+  public boolean asksForSafeguards() throws IOException {
+    return Boolean.TRUE.equals(PlanAccess.of(plan).recommended()) && !isInstalled();
+  }
+
+  public boolean takesToken() {
+    return host.seats().stream().map(Plan.Seat::kind).anyMatch(FirstToken::protects);
+  }
+
+  /** Returns true if the host should run the renewal of its backups. */
+  public boolean hasStore() {
+    return Renewal.isSetUp(ring());
+  }
+
+  private boolean isInstalled() throws IOException {
+    return Files.exists(mark()) && PlanFile.readShared(mark()).equals(plan);
+  }
+
   private RingFolder ring() {
     return RingFolder.of(home, plan.ring());
   }
@@ -112,12 +135,16 @@ public record SiteJoin(Plan plan, Sites.Host host, Path home, FirstToken token) 
       Listener listener)
       throws IOException, InterruptedException {
     CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
-    if (Files.exists(mark()) && PlanFile.readShared(mark()).equals(plan)) {
+    if (isInstalled()) {
       if (folder.known().equals(Optional.of(plan))) {
         folder.leave(host.seats());
       }
       for (Plan.Seat seat : host.seats()) {
         token.requireProtected(ring().node(seat.name()).path(), seat.name(), seat.kind());
+      }
+      if (store.isPresent() && !hasStore()) {
+        tryStore(listener);
+        Renewal.prepare(ring(), store.get());
       }
       listener.progress("installed already, and left unchanged: " + String.join(", ", nodes()));
       return;
@@ -170,6 +197,12 @@ public record SiteJoin(Plan plan, Sites.Host host, Path home, FirstToken token) 
     if (nodes().contains(plan.lead())) {
       ExistingKey.require(plan, listener::progress);
     }
+    tryStore(listener);
+    if (asksForSafeguards() && takesToken() && token.choice().isEmpty()) {
+      listener.progress(
+          "warning: %s goes without a token, so a copy of its disk gives away its secrets"
+              .formatted(host.name()));
+    }
     Optional<NodeConfig.DatabasePart> database = HostCheck.database(settings);
     for (Plan.Seat seat : host.seats()) {
       settings.requireComplete(seat.kind(), plan.seats(Role.COORDINATOR).size());
@@ -186,6 +219,19 @@ public record SiteJoin(Plan plan, Sites.Host host, Path home, FirstToken token) 
     }
   }
 
+  private void tryStore(Listener listener) throws IOException, InterruptedException {
+    if (store.isPresent()) {
+      Renewal.tryStore(
+          store.get(),
+          plan.seats(Role.COORDINATOR).stream().map(Plan.Seat::name).toList(),
+          listener);
+    } else if (asksForSafeguards()) {
+      listener.progress(
+          "warning: %s goes without a backup store, so its shares are lost with its disk. 'countersign status' will keep asking for one"
+              .formatted(host.name()));
+    }
+  }
+
   private void complete(NodeSettings settings, Listener listener) throws IOException {
     Optional<SystemPlace> system = SystemPlace.forHome(home);
     for (Plan.Seat seat : host.seats()) {
@@ -196,6 +242,9 @@ public record SiteJoin(Plan plan, Sites.Host host, Path home, FirstToken token) 
       if (system.isPresent()) {
         system.get().expose(plan.ring(), seat.name());
       }
+    }
+    if (store.isPresent()) {
+      Renewal.prepare(ring(), store.get());
     }
     PrivateFiles.replace(mark(), new String(plan.octets(), StandardCharsets.UTF_8));
   }

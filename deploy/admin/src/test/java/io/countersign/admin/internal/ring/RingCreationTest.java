@@ -33,6 +33,7 @@ class RingCreationTest {
             /* noDealer= */ false,
             Optional.empty(),
             MACHINES,
+            Optional.empty(),
             Listener.SILENT,
             Listener.SILENT)
         .runIfMissing();

@@ -4,22 +4,33 @@ import io.countersign.admin.internal.ceremony.CeremonyFailure;
 import io.countersign.admin.internal.ceremony.LocalSeats;
 import io.countersign.admin.internal.ceremony.Table;
 import io.countersign.admin.internal.ceremony.TablePlan;
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.setup.CiLookup;
+import io.countersign.admin.internal.setup.ProjectFiles;
+import io.countersign.admin.internal.setup.SetupReview;
+import io.countersign.admin.internal.setup.SetupRun;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.Records;
 import io.countersign.deploy.ceremony.RoomScript;
 import io.countersign.deploy.ceremony.internal.JoinLines;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.CardOptions;
+import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.terminal.CeremonyResult;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.config.Endpoint;
+import io.countersign.deploy.config.internal.SetupBlock;
+import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -39,6 +50,9 @@ import picocli.CommandLine.Parameters;
       "Given a ring file, the command makes the plan and prints what everybody reviews and runs."
           + " Repeating it resumes that ceremony. If the ceremony has stopped, its plan has"
           + " expired or the file has changed, it starts a new one.",
+      "For the recommended ring it then asks for the backups, the CI requester and the keys' public"
+          + " files, in two rounds of approvals, and writes the directory to-commit beside the ring"
+          + " file. If people take longer than --wait, it exits with 4, and goes on when it is repeated.",
       "Example: countersign ring ceremony table ring.conf --card ada.card --seat operator"
     },
     mixinStandardHelpOptions = true)
@@ -65,25 +79,50 @@ final class CeremonyTableCommand implements Callable<Integer> {
       description = "Also take part as this requester, whose keys then stay on this machine.")
   private List<String> seats = List.of();
 
+  @Option(
+      names = "--wait",
+      paramLabel = "DURATION",
+      defaultValue = "1h",
+      converter = DurationConverter.Seconds.class,
+      description = "How long each round after the ceremony waits for approvals (default: 1h).")
+  private Duration wait = Duration.ZERO;
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     Clock clock = Clock.systemUTC();
     Path home = place.home();
     Endpoint at = Endpoint.parse(listen);
     boolean isReviewed = PlanFile.isOfOneCeremony(file);
-    Plan plan = new TablePlan(home, Table.socket(at), clock, Console::say).of(file);
-    LocalSeats own = LocalSeats.named(plan, seats);
+    TablePlan plans = new TablePlan(home, Table.socket(at), clock, Console::say);
+    Plan fresh = PlanFile.read(file, clock);
+    Optional<SetupBlock> setup = isReviewed ? Optional.empty() : SetupBlock.in(file);
+    if (setup.isPresent() && plans.isFinished(fresh)) {
+      return setUp(fresh, setup.get());
+    }
+    if (setup.isPresent()) {
+      check(fresh, setup.get());
+    }
+    Plan plan = plans.of(file);
+    LocalSeats own =
+        LocalSeats.named(
+            plan,
+            seats.isEmpty() && setup.isPresent()
+                ? List.of(plan.seats(Role.REQUESTER).get(0).name())
+                : seats);
     Optional<Fault> fault =
         new Table(home, own, at, clock, Console::say)
             .run(
                 new NamedCard(card, roster.isNonInteractive()),
                 roster::person,
-                address -> invite(own, address, isReviewed));
+                address -> invite(own, address, isReviewed, setup));
     Console.say("transcript and certificates: " + Records.folder(home, plan));
     if (fault.isPresent() && !isReviewed) {
       Console.say("Remove the cause, and repeat this command: it starts a new ceremony.");
     }
     CeremonyFailure.requireNone(fault);
+    if (setup.isPresent()) {
+      return setUp(plan, setup.get());
+    }
     CeremonyResult.advice(home, plan).forEach(Console::say);
     if (!seats.isEmpty()) {
       String where =
@@ -95,9 +134,38 @@ final class CeremonyTableCommand implements Callable<Integer> {
     return ExitCode.DONE.code();
   }
 
-  private static void invite(LocalSeats own, Endpoint table, boolean isReviewed) {
+  private ProjectFiles files(SetupBlock setup) {
+    return new ProjectFiles(file.resolveSibling("to-commit"), setup);
+  }
+
+  private Path connection(Plan plan) {
+    return file.resolveSibling(plan.ring() + ".connection");
+  }
+
+  private void check(Plan plan, SetupBlock setup) throws IOException, InterruptedException {
+    new SetupReview(plan, setup).check();
+    files(setup).requireFreeFor(Optional.empty());
+    OutputFile.of(connection(plan).toString(), OutputFile.Existing.KEEP, List.of())
+        .requireReplaceable(any -> false);
+    if (setup.ci().isPresent()) {
+      new CiLookup(Console::say).check(setup.ci().get());
+    }
+  }
+
+  private int setUp(Plan plan, SetupBlock setup) throws IOException, InterruptedException {
+    RingFolder folder = RingFolder.of(place.home(), plan.ring());
+    return FailureHandler.exit(
+            new SetupRun(
+                    folder, files(setup), connection(plan), Optional.empty(), wait, Console::say)
+                .run())
+        .code();
+  }
+
+  private static void invite(
+      LocalSeats own, Endpoint table, boolean isReviewed, Optional<SetupBlock> setup) {
     Plan plan = own.plan();
     if (!isReviewed) {
+      setup.ifPresent(one -> new SetupReview(plan, one).lines().forEach(Console::say));
       RoomScript.review(plan).forEach(Console::say);
     }
     Console.say("Each participant runs, on its own machine, which must reach TCP " + table + ":");

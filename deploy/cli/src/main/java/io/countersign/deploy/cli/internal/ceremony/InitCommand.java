@@ -2,7 +2,10 @@ package io.countersign.deploy.cli.internal.ceremony;
 
 import io.countersign.admin.internal.ceremony.NewRingFile;
 import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.setup.SetupReview;
+import io.countersign.coordinator.internal.assessment.RecommendedRing;
 import io.countersign.deploy.ceremony.internal.PeopleRisks;
+import io.countersign.deploy.ceremony.internal.ReleaseKeys;
 import io.countersign.deploy.ceremony.internal.SiteRisks;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -10,6 +13,7 @@ import io.countersign.deploy.cli.internal.options.RecordVersionOption;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
+import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.evidence.internal.key.KeyType;
@@ -31,12 +35,17 @@ import picocli.CommandLine.Option;
       "Write the ring file for a ring at several sites.",
       "A majority of the sites can sign, once two of the people have approved. At a terminal, the"
           + " command asks for the name, the sites and the people, unless options give them.",
+      "--formats chooses the recommended ring, which has every protection. The command then also"
+          + " asks for the custodians of backups, the publisher's name and the repository.",
+      "Example: countersign ring init --formats rpm,authenticode,openpgp",
       "Example: countersign ring init --ring team --site fra=fra.example.org --site"
           + " ams=ams.example.org --site par=par.example.org --people ada.enrol,ben.enrol,cy.enrol"
     },
     mixinStandardHelpOptions = true)
 public final class InitCommand implements Callable<Integer> {
   private final Optional<Confirmation.Terminal> terminal;
+
+  @Mixin private TeamOptions team = new TeamOptions();
 
   @Option(names = "--ring", paramLabel = "NAME", description = "Name of the ring.")
   private String ring = "";
@@ -65,7 +74,8 @@ public final class InitCommand implements Callable<Integer> {
   @Option(
       names = "--type",
       paramLabel = "rsa|ed25519",
-      description = "Type of the document key (default: rsa).")
+      description =
+          "Type of the document key (default: rsa), or with --formats of each key that has the choice (default: ed25519).")
   private Optional<String> type = Optional.empty();
 
   @Option(
@@ -127,6 +137,16 @@ public final class InitCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
+    boolean recommended = team.isChosen();
+    if (recommended
+        && (noDealer
+            || olderClients
+            || !key.equals("main")
+            || version.chosen().filter(one -> one != RecommendedRing.VERSION).isPresent())) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--formats chooses the keys and the newest records: leave out --key, --no-dealer, --older-clients and --record-version");
+    }
     KeyType adminType = noDealer ? KeyType.ED25519 : KeyType.RSA;
     KeyType keyType = type.map(KeyType::parse).orElse(adminType);
     if (noDealer && (keyType != adminType || bits.isPresent())) {
@@ -145,12 +165,18 @@ public final class InitCommand implements Callable<Integer> {
           ExitCode.LOCAL,
           "release 0.4.0 reads no record version after 4: leave out --older-clients or --record-version");
     }
+    Optional<ReleaseKeys> keys =
+        recommended
+            ? Optional.of(team.keys(type.map(KeyType::parse), bits.orElse(3072)))
+            : Optional.empty();
     askForTheRest();
     OutputFile target =
         OutputFile.of(
             output.isEmpty() ? OutputFile.derived("ring.conf") : output,
             OutputFile.Existing.forced(force),
             people);
+    Optional<SetupBlock> setup =
+        recommended ? Optional.of(team.setup(ring, people, this::answerTo)) : Optional.empty();
     Plan plan =
         new NewRingFile(
                 ring,
@@ -158,16 +184,21 @@ public final class InitCommand implements Callable<Integer> {
                 people,
                 key,
                 keyType,
-                adminType,
+                recommended ? RecommendedRing.ADMIN_TYPE : adminType,
                 bits.orElse(3072),
                 coordinators,
                 unlinked,
                 olderClients
                     ? Optional.empty()
-                    : Optional.of(version.chosen().orElse(ChosenVersion.DEFAULT)))
+                    : Optional.of(
+                        version
+                            .chosen()
+                            .orElse(recommended ? RecommendedRing.VERSION : ChosenVersion.DEFAULT)),
+                setup.map(one -> new NewRingFile.Recommended(keys.orElseThrow(), one)))
             .write(target, Clock.systemUTC());
     new SiteRisks(plan).lines().forEach(Console::say);
     PeopleRisks.lines(plan).forEach(Console::say);
+    setup.ifPresent(one -> new SetupReview(plan, one).lines().forEach(Console::say));
     if (people.size() == 2) {
       Console.say("warning: both people must approve, so one lost card ends the ring: add a third");
     }
@@ -210,6 +241,13 @@ public final class InitCommand implements Callable<Integer> {
       }
       answers.add(answer);
     }
+  }
+
+  private Optional<String> answerTo(String question) {
+    return terminal
+        .filter(any -> !nonInteractive)
+        .map(any -> ask(question))
+        .filter(answer -> !answer.isEmpty());
   }
 
   private String ask(String question) {

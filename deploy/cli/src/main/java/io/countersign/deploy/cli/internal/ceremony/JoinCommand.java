@@ -3,7 +3,6 @@ package io.countersign.deploy.cli.internal.ceremony;
 import io.countersign.admin.internal.ceremony.Ceremonies;
 import io.countersign.admin.internal.ceremony.CeremonyFailure;
 import io.countersign.admin.internal.ceremony.LocalSeats;
-import io.countersign.admin.internal.party.FirstToken;
 import io.countersign.admin.internal.site.SiteJoin;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.ExistingKey;
@@ -21,10 +20,12 @@ import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.options.TokenOptions;
 import io.countersign.deploy.cli.internal.options.Writes;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.LentFiles;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
@@ -60,6 +61,7 @@ import picocli.CommandLine.Parameters;
       "In a ceremony, the command generates the participant's keys here, shows the roster's fingerprint for"
           + " confirmation, and runs until the ring is created. After an interruption, run the"
           + " same command to resume.",
+      "For the recommended ring, it first asks for the site's token and backup store, and tries both.",
       "Where the Debian package is installed, 'sudo countersign ring join' installs a node as the"
           + " user countersign, where the systemd unit countersign@NAME looks for it. With --site, it also starts the units.",
       "A new device or site of a running ring runs it twice: with --address, which writes a join request"
@@ -89,6 +91,8 @@ public final class JoinCommand implements Callable<Integer> {
   @Mixin private DatabaseAccess database = new DatabaseAccess();
 
   @Mixin private TokenOptions token = new TokenOptions();
+
+  @Mixin private SiteSafeguards safeguards = new SiteSafeguards();
 
   @Parameters(
       arity = "0..1",
@@ -148,6 +152,11 @@ public final class JoinCommand implements Callable<Integer> {
     }
     FastPrimitives.install();
     boolean ceremony = hash.isPresent() || !names.isEmpty() || !table.isEmpty();
+    if (safeguards.isGiven() && (!ceremony || site.isEmpty())) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--via and --without go with --site in a new ring's ceremony. For a running ring, use 'countersign backup seal --follow'");
+    }
     if (!ceremony && (device.isAsked() || (file.isPresent() && DeviceJoin.isWelcome(file.get())))) {
       return device.run(serviceUser(), place, file, site, database, token, made);
     }
@@ -167,18 +176,13 @@ public final class JoinCommand implements Callable<Integer> {
     Path service = ServiceUser.home(place);
     Plan plan = plan(service);
     if (!site.isEmpty() && !plan.addsKeys()) {
-      return join(
-          new SiteJoin(
-              plan,
-              SiteJoin.host(plan, site),
-              service,
-              ServiceUser.isNeededFor(service) ? FirstToken.NONE : token.first()));
+      return join(new SiteJoin(plan, SiteJoin.host(plan, site), service));
     }
     // Of a site, only the device takes part when keys are added.
     LocalSeats seats = LocalSeats.named(plan, site.isEmpty() ? names : List.of(site));
     Path home = seats.belongsToService(place.home()) ? service : place.home();
     if (ServiceUser.isNeededFor(home)) {
-      return repeatAsService();
+      return repeatAsService(Map.of());
     }
     join(plan, seats.under(token.first()), home);
     return ExitCode.DONE.code();
@@ -199,22 +203,33 @@ public final class JoinCommand implements Callable<Integer> {
     return new ServiceUser(spec, List.of("ring", "join"));
   }
 
-  private int repeatAsService() throws IOException, InterruptedException {
+  private int repeatAsService(Map<String, String> further)
+      throws IOException, InterruptedException {
     InputStream answers =
         untilInputEnds || roster.mayAsk() ? System.in : InputStream.nullInputStream();
-    return serviceUser().repeat(Map.of(), answers, Console::print);
+    return serviceUser().repeat(further, answers, Console::print);
   }
 
   private int join(SiteJoin host) throws IOException, InterruptedException {
-    if (ServiceUser.isNeededFor(host.home())) {
-      int exit = repeatAsService();
-      if (exit != ExitCode.DONE.code()) {
-        return exit;
+    try (LentFiles pins = new LentFiles(ServiceUser.userFor(host.home()))) {
+      Optional<Confirmation.Terminal> terminal =
+          Confirmation.systemTerminal()
+              .filter(any -> !roster.isNonInteractive() && !untilInputEnds);
+      Map<String, String> answers = safeguards.complete(host, token, terminal, pins);
+      if (ServiceUser.isNeededFor(host.home())) {
+        int exit = repeatAsService(answers);
+        if (exit != ExitCode.DONE.code()) {
+          return exit;
+        }
+      } else {
+        new SiteJoin(host.plan(), host.host(), host.home(), token.first(), safeguards.via())
+            .run(database.settings(), made, table, person(), Clock.systemUTC(), Console::say);
       }
-    } else {
-      host.run(database.settings(), made, table, person(), Clock.systemUTC(), Console::say);
     }
     ServiceUser.start(host.home(), host.plan().ring(), host.nodes());
+    if (host.hasStore()) {
+      ServiceUser.startRenewal(host.home(), host.plan().ring());
+    }
     return ExitCode.DONE.code();
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.member;
 
+import io.countersign.admin.internal.host.UnitCalls;
 import io.countersign.admin.internal.site.Units;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -122,6 +123,34 @@ public record ServiceUser(CommandSpec spec, List<String> command) {
       }
     }
     return arguments;
+  }
+
+  /** Starts the renewal of a new host's backups if this is root under systemd, or says how to. */
+  public static void startRenewal(Path home, String ring) throws IOException, InterruptedException {
+    if (worksForRoot()) {
+      return;
+    }
+    if (isNeededFor(home) && Units.areAvailable()) {
+      Units.serve(UnitCalls.Verb.RENEW_BACKUPS, ring, home);
+      Console.say("running, and enabled at boot: countersign-backup@" + ring);
+    } else {
+      Console.say(
+          "Keep this running, for the backups: "
+              + Shell.line(
+                  "countersign",
+                  "backup",
+                  "seal",
+                  "--follow",
+                  "--home",
+                  home.toString(),
+                  "--ring",
+                  ring));
+    }
+  }
+
+  /** Returns the user who runs a command's work for this home. */
+  public static String userFor(Path home) throws IOException {
+    return isNeededFor(home) ? SystemPlace.PACKAGED.user() : caller();
   }
 
   /** Starts installed nodes if this is root under systemd, and otherwise says how to. */

@@ -53,6 +53,17 @@ public final class TokenOptions {
     return !uri.isEmpty() || pinFile.isPresent() || !environment.isEmpty();
   }
 
+  /** Returns true if the token or its PIN is given. */
+  public boolean isNamed() {
+    return !uri.isEmpty() || pinFile.isPresent();
+  }
+
+  /** Takes the answers to a command's questions in place of the options. */
+  public void choose(String typed, Path pin) {
+    uri = typed;
+    pinFile = Optional.of(pin);
+  }
+
   /** Returns the chosen token, for nodes whose keys the command generates. */
   public FirstToken first() {
     return new FirstToken(choice(), Console::say);

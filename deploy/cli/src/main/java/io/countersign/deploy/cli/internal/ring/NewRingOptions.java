@@ -1,16 +1,20 @@
 package io.countersign.deploy.cli.internal.ring;
 
 import io.countersign.admin.internal.ring.RingCreation;
+import io.countersign.coordinator.internal.assessment.RecommendedRing;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RecordVersionOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.SetupOptions;
 import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -104,6 +108,39 @@ public final class NewRingOptions {
         keys.noDealer(),
         version.chosen(),
         people.settings(),
+        Optional.empty(),
+        stages::begin,
+        stages::detail);
+  }
+
+  /**
+   * Returns the creation of the recommended ring.
+   *
+   * @param parsed tells whether the devices were chosen. By default they are as many as at three
+   *     sites
+   */
+  RingCreation recommended(
+      RingOptions options,
+      KeySourceOptions keys,
+      PeopleOptions people,
+      SetupOptions setup,
+      CommandLine.ParseResult parsed,
+      Stages stages) {
+    if (!parsed.hasMatchedOption("--devices")) {
+      devices = Math.max(3, parsed.hasMatchedOption("--threshold") ? 2 * threshold - 1 : 0);
+    }
+    if (!parsed.hasMatchedOption("--threshold")) {
+      threshold = devices / 2 + 1;
+    }
+    return new RingCreation(
+        options.parties(),
+        () -> plan(options.ring()),
+        database.settings(),
+        keys.imported(),
+        /* noDealer= */ true,
+        Optional.of(RecommendedRing.VERSION),
+        people.settings(),
+        Optional.of(setup.keys(Optional.empty(), bits)),
         stages::begin,
         stages::detail);
   }

@@ -31,8 +31,21 @@ final class PeopleOptions {
               + " created.")
   private Optional<String> files = Optional.empty();
 
-  /** Writes a new ring's connection file, and returns lines that say who approves, and how. */
-  List<String> introduce(Session session, RingOptions options) throws IOException {
+  /** Chooses trial cards, unless enrolments are given. */
+  void require() {
+    files = files.or(() -> Optional.of(""));
+  }
+
+  static Path connection(RingOptions options) {
+    return options.folder().path().resolve(options.ring() + ".connection");
+  }
+
+  /**
+   * Writes a new ring's connection file, and returns lines that say who approves, and how.
+   *
+   * @param byList true if the ring signs releases by a signing list
+   */
+  List<String> introduce(Session session, RingOptions options, boolean byList) throws IOException {
     List<String> lines = new ArrayList<>();
     if (files.isEmpty()) {
       return lines;
@@ -52,16 +65,16 @@ final class PeopleOptions {
           Shell.line(
               "--card", cards.card(first).toString(), "--pin-file", cards.pin(first).toString());
     }
-    Path connection = options.folder().path().resolve(options.ring() + ".connection");
+    Path connection = connection(options);
     PrivateFiles.replace(
         connection, ConnectionFile.of(session.ring(), session.config().coordinators()).text());
     String own = card + " " + Shell.line("--connection", connection.toString());
     lines.add("Ask for a signature, then approve it as two of the people:");
     lines.add(
-        "  countersign sign FILE"
+        (byList ? "  countersign sign --list signing.conf --wait 0" : "  countersign sign FILE")
             + (options.ring().equals(RingOptions.DEFAULT_RING) ? "" : " --ring " + options.ring()));
     lines.add("  countersign inbox " + own);
-    lines.add("  countersign approve ID " + own);
+    lines.add("  countersign approve ID " + (byList ? "--document dist " : "") + own);
     return lines;
   }
 

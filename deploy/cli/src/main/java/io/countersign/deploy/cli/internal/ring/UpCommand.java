@@ -11,13 +11,18 @@ import io.countersign.admin.internal.ring.RingStart;
 import io.countersign.admin.internal.ring.RingWarnings;
 import io.countersign.admin.internal.service.ServiceControl;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.setup.ProjectFiles;
+import io.countersign.admin.internal.setup.SetupRun;
+import io.countersign.admin.internal.setup.TrialSetup;
 import io.countersign.coordinator.StatusView;
+import io.countersign.coordinator.internal.assessment.RecommendedRing;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RecordVersionOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.SetupOptions;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
@@ -25,10 +30,14 @@ import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.local.LocalRing;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.SupervisionException;
+import io.countersign.deploy.local.TrialCards;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.local.internal.SharedProcess;
 import io.countersign.protocol.engine.FastPrimitives;
+import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -50,9 +59,13 @@ import picocli.CommandLine.Option;
           + " devices sign only while they hear two of three heartbeat sources.",
       "A node that fails in a way that a restart cannot fix is reported and left down."
           + " Retry it with 'countersign node start NAME', or with down and up.",
+      "With --formats it is the recommended ring, as far as one machine can have it: three devices,"
+          + " people with trial cards, and a throw-away CA. The command writes a signing list, a"
+          + " connection file and the public keys into the working directory.",
+      "Example: countersign up --formats openpgp",
       "Example: countersign up && countersign sign FILE",
       "Exit codes: 0 this machine's nodes are up; 1 local error; 2 a node failed or was not up in"
-          + " time (the others keep starting); 4 the service waits for approval."
+          + " time (the others keep starting); 4 the service or the set-up waits for approval."
     },
     mixinStandardHelpOptions = true)
 public final class UpCommand implements Callable<Integer> {
@@ -77,6 +90,7 @@ public final class UpCommand implements Callable<Integer> {
   private CommandLine.Model.CommandSpec spec;
 
   @Mixin private RingOptions options = new RingOptions();
+  @Mixin private SetupOptions releases = new SetupOptions();
   @Mixin private NewRingOptions shape = new NewRingOptions();
   @Mixin private KeySourceOptions keys = new KeySourceOptions();
   @Mixin private RecordVersionOption version = new RecordVersionOption();
@@ -121,7 +135,13 @@ public final class UpCommand implements Callable<Integer> {
 
   private int run(Stages stages) throws IOException, InterruptedException {
     RingFolder ring = options.folder();
-    boolean created = shape.creation(options, keys, people, version, stages).runIfMissing();
+    Optional<ProjectFiles> project = project(ring);
+    boolean created =
+        (project.isPresent()
+                ? shape.recommended(
+                    options, keys, people, releases, spec.commandLine().getParseResult(), stages)
+                : shape.creation(options, keys, people, version, stages))
+            .runIfMissing();
     if (!created) {
       ignored(options.ring(), spec.commandLine().getParseResult()).ifPresent(Console::say);
     }
@@ -140,7 +160,8 @@ public final class UpCommand implements Callable<Integer> {
       RingWarnings.unattended(session.ring()).ifPresent(Console::say);
       ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
       ExpiryNotice.print(session, ring);
-      List<String> next = created ? people.introduce(session, options) : List.of();
+      List<String> next =
+          created ? people.introduce(session, options, project.isPresent()) : List.of();
       OtherMachines others = OtherMachines.of(ring, session.ring());
       Readiness readiness = new Readiness(session.api()::status, stages::detail, others);
       StatusView status = new RingStart(ring, Console::say).await(readiness::await, wait);
@@ -157,10 +178,14 @@ public final class UpCommand implements Callable<Integer> {
         Console.say(OtherMachines.advice(elsewhere));
       }
       if (created) {
-        ImportedCertificates.send(session, List.of("main"), Console::say);
+        ImportedCertificates.send(
+            session, session.ring().keys().stream().map(Ring.KeySet::name).toList(), Console::say);
       }
+      int exit = project.isPresent() ? setUp(project.get(), session.ring()) : ExitCode.DONE.code();
       next.forEach(Console::say);
-      int exit = provideService(created);
+      if (exit == ExitCode.DONE.code()) {
+        exit = provideService(created);
+      }
       if (acme && exit == ExitCode.DONE.code()) {
         exit = provideCa(created);
       }
@@ -169,6 +194,50 @@ public final class UpCommand implements Callable<Integer> {
       }
       return exit;
     }
+  }
+
+  /** Returns the files of the recommended ring, if that is chosen, after checking its options. */
+  private Optional<ProjectFiles> project(RingFolder ring) throws IOException, InterruptedException {
+    if (!releases.isChosen()) {
+      return Optional.empty();
+    }
+    if (version.chosen().filter(one -> one != RecommendedRing.VERSION).isPresent()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL, "--formats needs the newest records: leave out --record-version");
+    }
+    people.require();
+    ProjectFiles files =
+        new ProjectFiles(
+            Path.of("."),
+            releases.setup(
+                options.ring(), List.of(), Optional.empty(), SetupOptions.Questions.NONE));
+    if (!ring.exists()) {
+      files.requireFreeFor(Optional.empty());
+    }
+    return Optional.of(files);
+  }
+
+  private int setUp(ProjectFiles files, Ring ring) throws IOException, InterruptedException {
+    if (!SetupRun.fits(files.setup(), ring)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "ring %s exists, and lacks a key for one of these formats: name a new ring with --ring, or see 'countersign ring protections'"
+              .formatted(ring.name()));
+    }
+    Optional<TrialSetup> trial =
+        Optional.of(TrialCards.of(options.home(), options.ring()))
+            .filter(cards -> people.settings().getsTrialCards() && Files.exists(cards.folder()))
+            .map(cards -> new TrialSetup(cards, options.home().resolve("connections")));
+    return FailureHandler.exit(
+            new SetupRun(
+                    options.folder(),
+                    files,
+                    PeopleOptions.connection(options),
+                    trial,
+                    wait,
+                    Console::say)
+                .run())
+        .code();
   }
 
   /**

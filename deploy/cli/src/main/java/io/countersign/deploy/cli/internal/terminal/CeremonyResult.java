@@ -47,6 +47,10 @@ public final class CeremonyResult {
           "Give each person this public file, with which their card connects: "
               + Records.connection(home, plan));
     }
+    if (Boolean.TRUE.equals(PlanAccess.of(plan).recommended())) {
+      lines.add(
+          "Once the nodes run, finish the set-up on the requester's machine, with the ring file: countersign ring ceremony table ring.conf");
+    }
     return lines;
   }
 }

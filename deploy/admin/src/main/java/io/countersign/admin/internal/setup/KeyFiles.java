@@ -1,0 +1,131 @@
+package io.countersign.admin.internal.setup;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.session.RequestOutcomes;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.admin.internal.sign.JobSigning;
+import io.countersign.admin.internal.sign.OpenPgpExport;
+import io.countersign.client.Outcome;
+import io.countersign.client.RequestStatus;
+import io.countersign.client.SigningOptions;
+import io.countersign.client.ca.CaResult;
+import io.countersign.client.ca.CertificateAuthority;
+import io.countersign.client.ca.internal.PkiFile;
+import io.countersign.client.internal.Deadline;
+import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.openpgp.KeyCertificates;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.naming.ldap.Rdn;
+
+/**
+ * The public files that a key must sign itself: an OpenPGP certificate and a certificate request.
+ * An imported key keeps the file that was published for it.
+ */
+record KeyFiles(RingFolder folder, ProjectFiles files, Listener listener) {
+  /** People who have left the call get as long as for a change of the ring. */
+  private static final SigningOptions OPTIONS =
+      SigningOptions.DEFAULT.withValidity(Duration.ofDays(4));
+
+  /** Asks for each missing file, and waits for them together. */
+  List<SetupRun.Asked> ask(Map<FormatGroup, String> keys, Duration wait)
+      throws IOException, InterruptedException {
+    Deadline end = Deadline.after(wait);
+    List<SetupRun.Asked> asked = new ArrayList<>();
+    try (Session session = Session.current(folder, listener)) {
+      for (var entry : keys.entrySet()) {
+        FormatGroup group = entry.getKey();
+        Ring.KeySet key = session.key(entry.getValue());
+        if (key.record().imported()) {
+          takePublished(session, group, key);
+        }
+        String name = ProjectFiles.publicFile(group, key.name());
+        if (group == FormatGroup.OPENPGP && !files.has(name)) {
+          certify(session, key, name, end.remaining()).ifPresent(asked::add);
+        } else if (group == FormatGroup.CMS
+            && !files.has(name)
+            && !files.has(ProjectFiles.certificate(key.name()))) {
+          asked.add(request(key.name(), files.output(name), end.remaining()));
+        }
+      }
+    }
+    return asked;
+  }
+
+  private void takePublished(Session session, FormatGroup group, Ring.KeySet key)
+      throws IOException, InterruptedException {
+    if (files.setup().published().isEmpty()) {
+      return;
+    }
+    PublishedKey published = PublishedKey.read(files.setup().published().get());
+    if (group == FormatGroup.OPENPGP) {
+      Octets unused =
+          new KeyCertificates(session.access())
+              .put(key.name(), published.content(), /* replace= */ false);
+    } else if (published.keys().stream()
+        .noneMatch(one -> Arrays.equals(one.getEncoded(), key.verificationKey().getEncoded()))) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "the imported key %s is not the one in %s: correct setup.published in the ring file, or add the right key with 'countersign key add'"
+              .formatted(key.name(), published.file()));
+    } else if (group == FormatGroup.CMS && isCertificate(published.file())) {
+      files.add(ProjectFiles.certificate(key.name()), published.content());
+    }
+  }
+
+  private static boolean isCertificate(Path file) {
+    try {
+      return !CertificateAuthority.readCertificates(file).isEmpty();
+    } catch (IOException | IllegalArgumentException bareKey) {
+      return false;
+    }
+  }
+
+  private Optional<SetupRun.Asked> certify(
+      Session session, Ring.KeySet key, String name, Duration wait)
+      throws IOException, InterruptedException {
+    OutputFile target = files.output(name);
+    Optional<Octets> known = new KeyCertificates(session.access()).get(key.name());
+    if (known.isPresent() && !JobSigning.isPending(target)) {
+      target.write(Octets.of(KeyCertificates.armored(known.get())));
+      return Optional.empty();
+    }
+    Reply reply =
+        new OpenPgpExport(session, key, files.setup().publisher())
+            .run(OPTIONS, wait, target, armored -> target.write(Octets.of(armored)));
+    listener.progress(RequestOutcomes.sentence(reply, target.toString()));
+    return Optional.of(new SetupRun.Asked(reply.id(), reply.outcome()));
+  }
+
+  private SetupRun.Asked request(String key, OutputFile target, Duration wait)
+      throws IOException, InterruptedException {
+    try (CertificateAuthority ca = CertificateAuthority.open(folder.clientConfig(), key)) {
+      CaResult<Octets> result =
+          ca.certificateRequest("CN=" + Rdn.escapeValue(SetupReview.commonName(files.setup())))
+              .pendingFile(JobSigning.pendingFile(target).orElseThrow())
+              .options(OPTIONS)
+              .onProgress(listener::progress)
+              .run(wait, der -> target.write(Octets.of(PkiFile.REQUEST.pem(der.toByteArray()))));
+      RequestStatus status = result.status().orElseThrow();
+      listener.progress(
+          "the request for %s is %s%s"
+              .formatted(
+                  target, status.state(), status.reason().isEmpty() ? "" : ": " + status.reason()));
+      return new SetupRun.Asked(
+          status.id(), result.value().isPresent() ? Outcome.DONE : Reply.whyNotDone(status));
+    }
+  }
+}

@@ -1,0 +1,78 @@
+package io.countersign.admin.internal.setup;
+
+import io.countersign.deploy.config.internal.SetupBlock;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+
+/** The first signing list of a team, with one rule for each format that it ships. */
+final class ListText {
+  private static final String ALL = "**/*";
+
+  /** The usual files of the formats that are made for one kind of file. */
+  private static final Map<String, String> PATTERNS =
+      Map.of(
+          "rpm", "**/*.rpm",
+          "authenticode", "**/*.exe",
+          "jar", "**/*.jar",
+          "dsse", "**/*.intoto",
+          "cosign", "**/*.payload",
+          "openpgp-clear", "**/Release");
+
+  private ListText() {}
+
+  /**
+   * @param keys the key of each of the formats' groups
+   */
+  static String of(List<String> formats, Map<FormatGroup, String> keys) {
+    return """
+    # What a release signs: see docs/reference/signing-list.md. Each pattern must match a file.
+    from = dist
+    signed-paths = true
+    one-evidence-file = true
+    sign = [
+    %s
+    ]
+    """
+        .formatted(
+            formats.stream()
+                .map(format -> rule(format, formats, keys))
+                .collect(Collectors.joining("\n")));
+  }
+
+  private static String rule(String format, List<String> all, Map<FormatGroup, String> keys) {
+    FormatGroup group = SetupBlock.group(format);
+    String key = Objects.requireNonNull(keys.get(group));
+    List<String> settings = new ArrayList<>();
+    settings.add("files = \"" + PATTERNS.getOrDefault(format, ALL) + "\"");
+    String others =
+        all.stream()
+            .filter(PATTERNS::containsKey)
+            .map(other -> "\"" + PATTERNS.get(other) + "\"")
+            .collect(Collectors.joining(", "));
+    if (!PATTERNS.containsKey(format) && !others.isEmpty()) {
+      settings.add("except = [ " + others + " ]");
+    }
+    settings.add("as = " + format);
+    settings.add("key = " + key);
+    if (group == FormatGroup.CMS) {
+      settings.add("certificate = \"" + ProjectFiles.certificate(key) + "\"");
+    }
+    if (group == FormatGroup.DSSE) {
+      settings.add("bundle = true");
+    } else if (format.equals("openpgp-clear")) {
+      settings.add("result = InRelease");
+    } else if (format.equals("sshsig") && all.contains("raw")) {
+      settings.add("result = \"{name}.ssh.sig\"");
+    }
+    return (format.equals("authenticode")
+            ? "  # Add your DLLs and installers, and a timestamp-url, without which signatures expire with the certificate.\n"
+            : "")
+        + "  { "
+        + String.join(", ", settings)
+        + " }";
+  }
+}

@@ -1,0 +1,164 @@
+package io.countersign.admin.internal.setup;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.minisign.MinisignFormat;
+import io.countersign.coordinator.internal.assessment.RecommendedRing;
+import io.countersign.deploy.config.internal.ConnectionFile;
+import io.countersign.deploy.config.internal.SetupBlock;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
+import io.countersign.protocol.internal.ssh.SshEncoding;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * The directory of public files that a team commits. A file that exists is never replaced, so a
+ * repeated set-up keeps the team's edits.
+ */
+public record ProjectFiles(Path directory, SetupBlock setup) {
+  static final String CONNECTION = "ring.connection";
+  static final String LIST = "signing.conf";
+  private static final String KEYS = "keys";
+
+  static String certificate(String key) {
+    return KEYS + "/" + key + ".pem";
+  }
+
+  /** Returns the path of a key's public file in the form that its verifiers read. */
+  static String publicFile(FormatGroup group, String key) {
+    return KEYS
+        + "/"
+        + key
+        + switch (group) {
+          case OPENPGP -> ".asc";
+          case CMS -> ".csr";
+          case SSHSIG, MINISIGN -> ".pub";
+          case DSSE, JWS, RAW -> ".pem";
+        };
+  }
+
+  /**
+   * Refuses the files of another ring, which would otherwise be kept as this one's.
+   *
+   * @param genesis empty for a ring that does not exist yet
+   */
+  public void requireFreeFor(Optional<Octets> genesis) throws IOException {
+    Optional<Path> foreign;
+    if (has(CONNECTION)) {
+      foreign =
+          Optional.of(path(CONNECTION))
+              .filter(file -> !genesis.equals(Optional.of(ConnectionFile.read(file).genesis())));
+    } else {
+      foreign =
+          setup.groups().stream()
+              .map(group -> path(publicFile(group, RecommendedRing.keyName(group))))
+              .filter(Files::exists)
+              .findFirst();
+    }
+    if (foreign.isPresent()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "%s is not of this ring: move it and %s away, or work in another directory"
+              .formatted(foreign.get(), path(KEYS)));
+    }
+  }
+
+  Path path(String name) {
+    return directory.resolve(name).normalize();
+  }
+
+  boolean has(String name) {
+    return Files.exists(path(name));
+  }
+
+  OutputFile output(String name) throws IOException {
+    Files.createDirectories(path(name).toAbsolutePath().resolveSibling(""));
+    return OutputFile.of(
+        OutputFile.derived(path(name).toString()), OutputFile.Existing.KEEP, List.of());
+  }
+
+  void add(String name, Octets content) throws IOException, InterruptedException {
+    if (!has(name)) {
+      output(name).write(content);
+    }
+  }
+
+  void add(String name, String text) throws IOException, InterruptedException {
+    add(name, Octets.of(text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** Writes all that needs no signature. The connection file is first, since it marks the owner. */
+  void write(Ring ring, ConnectionFile connection, Map<FormatGroup, String> keys)
+      throws IOException, InterruptedException {
+    add(CONNECTION, connection.text());
+    add(LIST, ListText.of(setup.formats(), keys));
+    if (setup.ci().isPresent()) {
+      for (var file : Workflows.of(setup.ci().get(), ring.genesis()).entrySet()) {
+        add(file.getKey(), file.getValue());
+      }
+    }
+    for (var entry : keys.entrySet()) {
+      Ring.KeySet key = ring.key(entry.getValue()).orElseThrow();
+      String name = publicFile(entry.getKey(), key.name());
+      switch (entry.getKey()) {
+        case SSHSIG -> add(name, SshEncoding.line(key.verificationKey()) + " " + key.name() + "\n");
+        case MINISIGN -> add(name, MinisignFormat.keyFile(SigningKey.of(ring, key)));
+        case DSSE, JWS, RAW -> add(name, PublicKeyFile.pem(key));
+        case OPENPGP, CMS -> {} // The key signs these files itself.
+      }
+    }
+  }
+
+  /** Returns the steps between these files and the team's first release. */
+  List<String> leftToDo(ConnectionFile connection, Map<FormatGroup, String> keys) {
+    List<String> steps = new ArrayList<>();
+    String code = keys.get(FormatGroup.CMS);
+    if (code != null && !has(certificate(code))) {
+      steps.add(
+          "Have your CA certify %s for code signing, and save the certificate and its chain as %s."
+              .formatted(path(publicFile(FormatGroup.CMS, code)), path(certificate(code))));
+    }
+    steps.add("Check that the patterns in " + path(LIST) + " fit your files.");
+    if (setup.ci().isEmpty()) {
+      steps.add("Put the files into dist, and ask: countersign sign --list " + LIST);
+      return steps;
+    }
+    SetupBlock.Ci ci = setup.ci().get();
+    steps.add(
+        "Put your own steps in place of 'make dist' and 'make publish' in %s."
+            .formatted(path(Workflows.path(ci))));
+    steps.add(
+        "Commit these files to %s. If it has a file of the same name, merge the two."
+            .formatted(ci.repository()));
+    steps.add(
+        "Let the runners reach %s, through your VPN or a proxy: see docs/reference/ci-jobs.md#hosted-runners."
+            .formatted(
+                connection.coordinators().stream()
+                    .map(one -> one.api().toString())
+                    .collect(Collectors.joining(", "))));
+    steps.add(
+        switch (ci.system()) {
+          case GITHUB ->
+              "Give the repository's environment 'release' a required reviewer, so that the second job waits for the approvals."
+                  + (ci.issuer().endsWith("/_services/token")
+                      ? " Enterprise Server also needs older artifact actions: see docs/reference/ci-jobs.md#github."
+                      : "");
+          case GITLAB -> "Protect the release tags, because the ring refuses the jobs of others.";
+        });
+    steps.add(
+        "Push a tag such as v1.0, and give your users the public keys in " + path(KEYS) + ".");
+    return steps;
+  }
+}

@@ -1,0 +1,78 @@
+package io.countersign.admin.internal.setup;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.PublicKey;
+import java.security.interfaces.RSAPublicKey;
+import java.util.List;
+import java.util.Locale;
+
+/** The file by which a team's users know the key that it brings into a new ring. */
+public record PublishedKey(Path file, Octets content) {
+  private static final int MAX_BYTES = 1 << 20;
+
+  public static PublishedKey read(Path file) throws IOException {
+    byte[] content = TextFile.bytes(file, MAX_BYTES);
+    if (content.length > MAX_BYTES) {
+      throw new AdminException(Reason.LOCAL, file + " is larger than 1 MiB: export only this key");
+    }
+    return new PublishedKey(file, Octets.of(content));
+  }
+
+  boolean isOpenPgp() {
+    return PublicKeyFile.isOpenPgp(content.toByteArray());
+  }
+
+  /** Returns the keys in the file that sign. */
+  List<PublicKey> keys() {
+    return keys("");
+  }
+
+  private List<PublicKey> keys(String fingerprint) {
+    if (!isOpenPgp()) {
+      return List.of(PublicKeyFile.read(file, content.toByteArray()));
+    }
+    return OpenPgpCertificate.readAll(content.toByteArray()).stream()
+        .flatMap(one -> one.keys().stream())
+        .filter(key -> fingerprint.isEmpty() ? key.signs() : key.fingerprint().equals(fingerprint))
+        .flatMap(key -> key.material().stream())
+        .toList();
+  }
+
+  /**
+   * Returns the size of the key that the lead device will take from the private file. Like that
+   * device, it prefers RSA.
+   *
+   * @param secret that file's path, which may end in {@code #FINGERPRINT}
+   */
+  public int bits(String secret, FormatGroup group) {
+    if (group == FormatGroup.OPENPGP && !isOpenPgp()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          file
+              + " is no OpenPGP key, so the fingerprint would change: give what 'gpg --export' writes");
+    }
+    String chosen = secret.contains("#") ? secret.substring(secret.lastIndexOf('#') + 1) : "";
+    List<Integer> sizes =
+        keys(chosen.replace(" ", "").toUpperCase(Locale.ROOT)).stream()
+            .map(key -> key instanceof RSAPublicKey rsa ? rsa.getModulus().bitLength() : 0)
+            .distinct()
+            .toList();
+    List<Integer> rsa = sizes.stream().filter(size -> size > 0).toList();
+    if (sizes.isEmpty() || rsa.size() > 1) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "%s has %s RSA or Ed25519 keys that fit: write --import-key FILE#FINGERPRINT to choose one"
+              .formatted(file, sizes.isEmpty() ? "no" : "several"));
+    }
+    return rsa.isEmpty() ? KeyType.ED25519_BITS : rsa.get(0);
+  }
+}

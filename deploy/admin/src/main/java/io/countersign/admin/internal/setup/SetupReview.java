@@ -1,0 +1,156 @@
+package io.countersign.admin.internal.setup;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.coordinator.internal.assessment.RecommendedRing;
+import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.config.internal.SetupBlock;
+import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
+import io.countersign.protocol.evidence.internal.request.FirstCertification;
+import java.io.IOException;
+import java.security.PublicKey;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** What a team reads about the recommended ring before any key is made. */
+public record SetupReview(Plan plan, SetupBlock setup) {
+
+  /** Refuses what would otherwise fail only after the ceremony. */
+  public void check() throws IOException {
+    requirePublisher(setup);
+    for (FormatGroup group : setup.groups()) {
+      if (group == FormatGroup.OPENPGP && key(group).existed() && setup.published().isEmpty()) {
+        throw new AdminException(
+            Reason.LOCAL,
+            "the imported OpenPGP key would get another fingerprint: name the file that you have published, as setup.published in the ring file");
+      }
+    }
+    if (setup.published().isPresent()) {
+      List<PublicKey> unused = PublishedKey.read(setup.published().get()).keys();
+    }
+  }
+
+  /** Refuses a publisher who could not be named in an OpenPGP key or a certificate request. */
+  public static void requirePublisher(SetupBlock setup) {
+    String name = commonName(setup);
+    if (!FirstCertification.isUserId(setup.publisher()) || name.isEmpty() || name.length() > 64) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "the publisher is a name of 1 to 64 characters and optionally a mail address, such as 'Example Releases <releases@example.org>'");
+    }
+  }
+
+  /** Returns the publisher's name without its mail address. */
+  static String commonName(SetupBlock setup) {
+    return setup.publisher().replaceFirst("<[^<>]*>\\s*$", "").strip();
+  }
+
+  private AccessPolicy policy() {
+    return PlanAccess.of(plan).policy();
+  }
+
+  private PlanKey key(FormatGroup group) {
+    String name = SetupBlock.keyOf(group, policy()).orElseThrow();
+    return plan.keys().stream().filter(key -> key.name().equals(name)).findFirst().orElseThrow();
+  }
+
+  public List<String> lines() {
+    List<String> lines = new ArrayList<>(List.of("KEYS"));
+    for (PlanKey key : plan.keys()) {
+      lines.add(
+          "  %s: %s, %s; %s"
+              .formatted(key.name(), KeyType.describe(key.bits()), use(key), origin(key)));
+    }
+    lines.addAll(backups());
+    setup
+        .ci()
+        .ifPresent(
+            ci -> {
+              lines.add("CI");
+              lines.add(
+                  "  tags of %s (id %s) may ask, with tokens of %s"
+                      .formatted(ci.repository(), ci.id(), ci.issuer()));
+              lines.add(
+                  "  jobs run the client archive whose SHA-256 is %s: compare that with your own"
+                      .formatted(ci.clientSha256()));
+              if (ci.system() == SetupBlock.CiSystem.GITLAB) {
+                lines.add("  GitLab cannot bind a token to its job, so a stolen one can ask too");
+              }
+            });
+    lines.addAll(warnings());
+    return lines;
+  }
+
+  private String use(PlanKey key) {
+    return FileLimits.of(policy().limits(key.name()))
+        .map(files -> "signs only as " + String.join(", ", files.group().formats()))
+        .orElse(
+            key.name().equals(RingRecord.SWA)
+                ? "signs only changes to the ring"
+                : "signs for " + key.purposes());
+  }
+
+  private String origin(PlanKey key) {
+    if (key.existed()) {
+      return "imported at " + plan.leadOf(key) + ", and anyone with a copy can sign alone";
+    }
+    return key.hasDealer()
+        ? "dealt by " + plan.leadOf(key) + ", which knows it whole for a moment"
+        : "no dealer";
+  }
+
+  private List<String> backups() {
+    List<Enrolment> cards =
+        setup.custodians().stream().map(one -> SetupBlock.card(one, policy())).toList();
+    List<String> open =
+        plan.keys().stream()
+            .map(PlanKey::name)
+            .filter(name -> !policy().custody().isLocked(name))
+            .toList();
+    List<String> lines = new ArrayList<>(List.of("BACKUPS"));
+    lines.add(
+        "  any %d of %s open a backup"
+            .formatted(
+                RecommendedRing.CUSTODIANS_NEEDED,
+                cards.stream().map(Enrolment::name).collect(Collectors.joining(", "))));
+    lines.add(
+        "  with the files of %d sites, they could sign with %s outside the ring%s. So let no custodian or approver read the store"
+            .formatted(
+                plan.keys().stream().mapToInt(PlanKey::threshold).min().orElseThrow(),
+                open.isEmpty() ? "any key" : String.join(", ", open),
+                open.isEmpty() ? ", if enough approvers' cards help" : ""));
+    cards.stream()
+        .filter(card -> policy().person(card.name()).isEmpty())
+        .forEach(
+            card ->
+                lines.add(
+                    "  have %s read the words of their card to you: %s"
+                        .formatted(card.name(), EnrolmentFile.words(card))));
+    if (cards.size() == RecommendedRing.CUSTODIANS_NEEDED) {
+      lines.add("  if one of them loses their card, no backup opens: name a third");
+    }
+    return lines;
+  }
+
+  private List<String> warnings() {
+    List<String> lines = new ArrayList<>();
+    if (setup.formats().contains("authenticode")) {
+      lines.add(
+          "warning: public CAs certify code-signing keys for Windows only in certified hardware, so not this one. Windows trusts its signatures only where your own CA is installed");
+    }
+    if (setup.formats().contains("rpm") && !key(FormatGroup.OPENPGP).hasDealer()) {
+      lines.add(
+          "warning: rpm before 4.16, as in RHEL 8, cannot verify Ed25519. If your users have that, repeat 'ring init' with --type rsa --force");
+    }
+    return lines;
+  }
+}

@@ -1,0 +1,216 @@
+package io.countersign.admin.internal.setup;
+
+import io.countersign.admin.AdminException;
+import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.Listener;
+import io.countersign.admin.internal.backup.Backups;
+import io.countersign.admin.internal.change.ChangeResult;
+import io.countersign.admin.internal.change.ChangeSettings;
+import io.countersign.admin.internal.change.RingUpdater;
+import io.countersign.admin.internal.file.OutputFile;
+import io.countersign.admin.internal.ring.Readiness;
+import io.countersign.admin.internal.session.Session;
+import io.countersign.client.Outcome;
+import io.countersign.client.internal.Deadline;
+import io.countersign.coordinator.StatusView;
+import io.countersign.deploy.config.internal.ConnectionFile;
+import io.countersign.deploy.config.internal.SetupBlock;
+import io.countersign.deploy.local.RingFolder;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
+import io.countersign.protocol.internal.backup.CopyState;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The steps from a new ring to the files of its first release, in two rounds of approvals. It keeps
+ * no state of its own: each step looks at the ring or at its file, so it can be repeated after any
+ * interruption.
+ *
+ * @param connection where the people's connection file is written
+ * @param patience how long each round waits for approvals
+ */
+public record SetupRun(
+    RingFolder folder,
+    ProjectFiles files,
+    Path connection,
+    Optional<TrialSetup> trial,
+    Duration patience,
+    Listener listener) {
+  private static final Duration START = Duration.ofMinutes(10);
+  private static final Duration FIRST_BACKUPS = Duration.ofMinutes(2);
+  private static final Duration POLL = Duration.ofSeconds(2);
+
+  /** A request of a round, and its state. */
+  record Asked(String id, Outcome outcome) {}
+
+  private interface Round {
+    List<Asked> ask(Duration wait, Listener listener) throws IOException, InterruptedException;
+  }
+
+  /** Returns true if a ring has a key for each of these formats. */
+  public static boolean fits(SetupBlock setup, Ring ring) {
+    return setup.groups().stream()
+        .allMatch(group -> SetupBlock.keyOf(group, ring.policy()).isPresent());
+  }
+
+  public Outcome run() throws IOException, InterruptedException {
+    Map<FormatGroup, String> keys = begin();
+    FirstRecord record = new FirstRecord(files.setup());
+    Outcome outcome =
+        round(
+            "the first record",
+            (wait, heard) -> {
+              try (RingUpdater updater =
+                  RingUpdater.open(folder, ChangeSettings.waiting(wait), heard)) {
+                ChangeResult result = record.apply(updater, List.copyOf(keys.values()));
+                return List.of(new Asked(result.request().orElse(""), result.outcome()));
+              }
+            });
+    if (outcome != Outcome.DONE) {
+      return outcome;
+    }
+    try (Session session = Session.current(folder, listener)) {
+      ConnectionFile current = ConnectionFile.of(session.ring(), session.config().coordinators());
+      files.write(session.ring(), current, keys);
+      outcome =
+          round(
+              "the keys' public files",
+              (wait, heard) -> new KeyFiles(folder, files, heard).ask(keys, wait));
+      if (outcome == Outcome.DONE) {
+        end(session, current, keys);
+      }
+    }
+    return outcome;
+  }
+
+  /** Writes the people's connection file, waits for the nodes, and returns each group's key. */
+  private Map<FormatGroup, String> begin() throws IOException, InterruptedException {
+    try (Session session = Session.open(folder)) {
+      Ring ring = session.ring();
+      files.requireFreeFor(Optional.of(ring.genesis()));
+      ConnectionFile own = ConnectionFile.of(ring, session.config().coordinators());
+      if (Files.notExists(connection)
+          || !ConnectionFile.read(connection).genesis().equals(ring.genesis())) {
+        OutputFile.of(connection.toString(), OutputFile.Existing.KEEP, List.of())
+            .write(Octets.of(own.text().getBytes(StandardCharsets.UTF_8)));
+      }
+      if (folder.nodeNames().isEmpty()) {
+        listener.progress(
+            "Give each person this public file, with which their card connects: " + connection);
+        awaitSites(session);
+      }
+      Map<FormatGroup, String> keys = new LinkedHashMap<>();
+      for (FormatGroup group : files.setup().groups()) {
+        keys.put(group, SetupBlock.keyOf(group, ring.policy()).orElseThrow());
+      }
+      return keys;
+    }
+  }
+
+  private void awaitSites(Session session) throws InterruptedException {
+    listener.progress("waiting for the sites' nodes");
+    try {
+      StatusView unused = new Readiness(session.api(), listener::progress).await(List.of(), START);
+    } catch (AdminException e) {
+      throw new AdminException(
+          Reason.REMOTE,
+          "the keys are made, but not all sites are up. Have each operator repeat 'ring join' and run 'sudo countersign doctor', and then repeat this command");
+    }
+  }
+
+  /** Files a round's requests, tells the people, and waits for them. */
+  private Outcome round(String subject, Round round) throws IOException, InterruptedException {
+    List<Asked> filed = round.ask(Duration.ZERO, Listener.SILENT);
+    List<String> open =
+        filed.stream().filter(one -> one.outcome().isUnfinished()).map(Asked::id).toList();
+    Outcome outcome = worst(filed);
+    if (outcome == Outcome.REFUSED) {
+      listener.progress(
+          "a request for %s was refused or has expired: repeat this command to ask again"
+              .formatted(subject));
+    }
+    if (!outcome.isUnfinished()) {
+      return outcome;
+    }
+    if (trial.isPresent()) {
+      trial.get().approve(open, connection);
+      listener.progress("the trial cards have approved " + subject);
+      return worst(round.ask(patience, Listener.SILENT));
+    }
+    listener.progress("To approve " + subject + ", two people each run:");
+    listener.progress(
+        "  countersign approve %s --card CARD --connection %s"
+            .formatted(
+                String.join(" ", open),
+                folder.nodeNames().isEmpty() ? connection.getFileName() : connection));
+    return worst(round.ask(patience, listener));
+  }
+
+  /** Returns a final failure before one that time may cure. */
+  private static Outcome worst(List<Asked> asked) {
+    return asked.stream()
+        .map(Asked::outcome)
+        .filter(one -> one != Outcome.DONE)
+        .min(Comparator.comparing(Outcome::isUnfinished))
+        .orElse(Outcome.DONE);
+  }
+
+  private void end(Session session, ConnectionFile current, Map<FormatGroup, String> keys)
+      throws IOException, InterruptedException {
+    String code = keys.get(FormatGroup.CMS);
+    boolean isLocal = !folder.nodeNames().isEmpty();
+    if (isLocal && code != null && !files.has(ProjectFiles.certificate(code))) {
+      TrialSetup.certify(session.key(code), files);
+      listener.progress(
+          "a throw-away CA has certified key %s; its root is %s"
+              .formatted(code, files.path(TrialSetup.ROOT)));
+    }
+    List<String> steps = new ArrayList<>();
+    List<String> unsaved = isLocal ? List.of() : awaitBackups(session);
+    if (!unsaved.isEmpty()) {
+      steps.add(
+          "NO STORE HAS A BACKUP of %s yet: follow 'countersign status'."
+              .formatted(String.join(", ", unsaved)));
+    } else if (!isLocal) {
+      listener.progress("every node's backup is in its store");
+    }
+    steps.addAll(files.leftToDo(current, keys));
+    listener.progress(
+        "The ring is set up. Its signing list, connection file and public keys are in "
+            + files.directory().toAbsolutePath().normalize());
+    listener.progress("LEFT TO DO");
+    for (int i = 0; i < steps.size(); i++) {
+      listener.progress("  %d. %s".formatted(i + 1, steps.get(i)));
+    }
+  }
+
+  /** Returns the nodes whose first backup has not been confirmed in time. */
+  private List<String> awaitBackups(Session session) throws IOException, InterruptedException {
+    Deadline end = Deadline.after(patience.compareTo(FIRST_BACKUPS) < 0 ? patience : FIRST_BACKUPS);
+    for (boolean first = true; ; first = false) {
+      List<String> unsaved =
+          Backups.list(folder, session).stream()
+              .filter(copy -> copy.renews() && !copy.state().equals(CopyState.CURRENT))
+              .map(CopyState::party)
+              .toList();
+      if (unsaved.isEmpty() || end.hasPassed()) {
+        return unsaved;
+      }
+      if (first) {
+        listener.progress("waiting for the first backups");
+      }
+      end.pause(POLL);
+    }
+  }
+}

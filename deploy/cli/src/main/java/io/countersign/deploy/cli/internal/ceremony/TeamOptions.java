@@ -1,0 +1,104 @@
+package io.countersign.deploy.cli.internal.ceremony;
+
+import io.countersign.admin.internal.setup.PublishedKey;
+import io.countersign.deploy.ceremony.internal.ReleaseKeys;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.options.SetupOptions;
+import io.countersign.deploy.config.internal.EnrolmentFile;
+import io.countersign.deploy.config.internal.SetupBlock;
+import io.countersign.protocol.ceremony.PlanKey;
+import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options of {@code ring init} for the recommended ring. */
+final class TeamOptions {
+  @Mixin private SetupOptions releases = new SetupOptions();
+
+  @Option(
+      names = "--custodians",
+      split = ",",
+      paramLabel = "NAME|FILE",
+      description =
+          "With --formats: people, or others' enrolment files, any two of whom open a backup (default: the people, without the first if three remain).")
+  private List<String> custodians = new ArrayList<>();
+
+  @Option(
+      names = "--import-key",
+      paramLabel = "FILE",
+      description =
+          "With --formats: the absolute path, on the first site's host, of an existing private key for the first format.")
+  private Optional<String> key = Optional.empty();
+
+  @Option(
+      names = "--import-passphrase-file",
+      paramLabel = "FILE",
+      description = "The absolute path of its passphrase on that host.")
+  private Optional<String> passphrase = Optional.empty();
+
+  @Option(
+      names = "--published",
+      paramLabel = "FILE",
+      description =
+          "Its OpenPGP key, certificate or public key as your users have it, on this machine.")
+  private Optional<Path> published = Optional.empty();
+
+  boolean isChosen() {
+    if (!releases.isChosen()
+        && (!custodians.isEmpty()
+            || Stream.of(key, passphrase, published).anyMatch(Optional::isPresent))) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--custodians and --import-key describe the recommended ring: add --formats");
+    }
+    return releases.isChosen();
+  }
+
+  ReleaseKeys keys(Optional<KeyType> type, int bits) throws IOException {
+    ReleaseKeys keys = releases.keys(type, bits);
+    if (key.isEmpty() && passphrase.isEmpty() && published.isEmpty()) {
+      return keys;
+    }
+    if (key.isEmpty()
+        || published.isEmpty()
+        || !key.get().startsWith("/")
+        || !passphrase.orElse("/").startsWith("/")) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "to bring a key, give --import-key with its absolute path on the first site's host, and --published with its public file here");
+    }
+    return keys.importing(
+        new ReleaseKeys.Imported(
+            PublishedKey.read(published.get()).bits(key.get(), keys.groups().get(0)),
+            new PlanKey.Existing(key.get(), passphrase.orElse(""))));
+  }
+
+  SetupBlock setup(String ring, List<Path> people, SetupOptions.Questions questions)
+      throws InterruptedException {
+    List<String> names = people.stream().map(file -> EnrolmentFile.read(file).name()).toList();
+    String usual = String.join(",", names.size() > 3 ? names.subList(1, names.size()) : names);
+    String typed =
+        custodians.isEmpty()
+            ? questions
+                .ask("Custodians, any two of whom open a backup (or Enter for " + usual + "): ")
+                .orElse(usual)
+            : String.join(",", custodians);
+    List<String> chosen =
+        Pattern.compile(",")
+            .splitAsStream(typed)
+            .map(String::strip)
+            .filter(one -> !one.isEmpty())
+            .map(one -> Name.isValid(one) ? one : Path.of(one).toAbsolutePath().toString())
+            .toList();
+    return releases.setup(ring, chosen, published.map(Path::toAbsolutePath), questions);
+  }
+}

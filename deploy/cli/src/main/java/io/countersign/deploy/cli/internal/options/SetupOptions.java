@@ -1,0 +1,141 @@
+package io.countersign.deploy.cli.internal.options;
+
+import io.countersign.admin.internal.setup.CiLookup;
+import io.countersign.admin.internal.setup.SetupReview;
+import io.countersign.coordinator.internal.assessment.RecommendedRing;
+import io.countersign.deploy.ceremony.internal.ReleaseKeys;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.config.internal.SetupBlock;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The option that chooses the recommended ring, and those that describe a team's releases. */
+public final class SetupOptions {
+  @Option(
+      names = "--formats",
+      split = ",",
+      paramLabel = "FORMAT",
+      description =
+          "Make the recommended ring, with a key for each group of these formats of 'sign --as', such as rpm,authenticode,openpgp. It needs release 0.7.0 everywhere.")
+  private List<String> formats = new ArrayList<>();
+
+  @Option(
+      names = "--publisher",
+      paramLabel = "TEXT",
+      description =
+          "With --formats: the name in the OpenPGP key and the certificate request, such as 'Example Releases <releases@example.org>' (default: the ring's name).")
+  private Optional<String> publisher = Optional.empty();
+
+  @Option(
+      names = "--repository",
+      paramLabel = "URL",
+      description = "With --formats: the GitHub or GitLab repository whose tags may ask.")
+  private Optional<String> repository = Optional.empty();
+
+  @Option(
+      names = "--repository-id",
+      paramLabel = "NUMBER",
+      description = "Its id, which is looked up if the repository is public.")
+  private Optional<String> id = Optional.empty();
+
+  @Option(
+      names = "--oidc-issuer",
+      paramLabel = "URL",
+      description = "The issuer of its jobs' tokens (default: the usual one of its host).")
+  private Optional<String> issuer = Optional.empty();
+
+  @Option(
+      names = "--client",
+      paramLabel = "URL",
+      description = "Where its jobs download this release's client archive.")
+  private Optional<String> client = Optional.empty();
+
+  @Mixin private UnlockOption unlock = new UnlockOption();
+
+  /** Asks one question, and returns the answer; empty if there is none, or nobody can be asked. */
+  @FunctionalInterface
+  public interface Questions {
+    Questions NONE = question -> Optional.empty();
+
+    Optional<String> ask(String question);
+  }
+
+  /** Returns true if the recommended ring is chosen, and otherwise refuses its options. */
+  public boolean isChosen() {
+    if (formats.isEmpty()
+        && Stream.of(publisher, repository, id, issuer, client, unlock.mode())
+            .anyMatch(Optional::isPresent)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--publisher, --repository, --client and --unlock describe the recommended ring: add --formats");
+    }
+    return !formats.isEmpty();
+  }
+
+  private List<String> formats() {
+    return SetupBlock.formats(formats);
+  }
+
+  public ReleaseKeys keys(Optional<KeyType> type, int bits) {
+    return new ReleaseKeys(
+        SetupBlock.groups(formats()), type, bits, unlock.mode(), Optional.empty());
+  }
+
+  /** Asks for what the options lack, and checks the repository, its issuer and the client. */
+  public SetupBlock setup(
+      String ring, List<String> custodians, Optional<Path> published, Questions questions)
+      throws InterruptedException {
+    List<FormatGroup> groups = SetupBlock.groups(formats());
+    boolean isNamed = groups.contains(FormatGroup.OPENPGP) || groups.contains(FormatGroup.CMS);
+    String name =
+        publisher
+            .or(
+                () ->
+                    (isNamed ? questions : Questions.NONE)
+                        .ask(
+                            "Publisher's name, as your users will see it (or Enter for "
+                                + ring
+                                + "): "))
+            .orElse(ring);
+    SetupBlock setup =
+        new SetupBlock(
+            formats(), name.strip(), custodians, RecommendedRing.REFRESH, published, ci(questions));
+    SetupReview.requirePublisher(setup);
+    return setup;
+  }
+
+  private Optional<SetupBlock.Ci> ci(Questions questions) throws InterruptedException {
+    Optional<String> address =
+        repository.or(
+            () ->
+                questions.ask("URL of the repository that builds releases (or Enter for none): "));
+    if (address.isEmpty()) {
+      if (id.isPresent() || issuer.isPresent() || client.isPresent()) {
+        throw new CommandFailure(
+            ExitCode.LOCAL, "--repository-id, --oidc-issuer and --client go with --repository");
+      }
+      return Optional.empty();
+    }
+    return Optional.of(
+        new CiLookup(Console::say)
+            .find(
+                address.get(),
+                id,
+                issuer,
+                client
+                    .or(
+                        () ->
+                            questions.ask("URL from which its jobs download the client archive: "))
+                    .orElse(""),
+                () -> questions.ask("That repository is not public. Its numeric id: ")));
+  }
+}
