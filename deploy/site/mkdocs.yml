@@ -34,14 +34,15 @@ nav:
       - start/security.md
       - start/what-is-tested.md
   - Guides:
+      - guides/three-sites.md
+      - guides/sign-a-release-from-ci.md
+      - guides/sign-the-indexes.md
       - guides/add-and-remove-a-person.md
       - guides/ssh-certificates.md
       - guides/root-ca-and-acme.md
-      - guides/sign-a-release-from-ci.md
       - guides/sign-packages.md
       - guides/move-an-openpgp-key.md
       - guides/encrypt-application-data.md
-      - guides/three-sites.md
       - guides/acme-at-three-sites.md
       - guides/approve-in-a-browser.md
       - guides/add-a-key.md
@@ -56,6 +57,9 @@ nav:
       - reference/glossary.md
       - Set up:
           - setup/planning.md
+          - setup/recommended-ring.md
+          - setup/plain-ring.md
+          - setup/plain-trial.md
           - setup/installing.md
           - setup/tokens.md
           - setup/containers.md
