@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The ring of three-sites.md comes back by itself after outages. Needs root, and `mvn -Pdist -DskipTests package`.
+# The ring of plain-ring.md comes back by itself after outages. Needs root, and `mvn -Pdist -DskipTests package`.
 #
 #   outages.sh [--coordinators] WHERE:KINDS:SECONDS...     each part is a list with commas, and every combination is run
 #

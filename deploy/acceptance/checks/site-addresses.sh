@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes the ring of three-sites.md with names that have IPv4 and IPv6 addresses, and signs. The coordinator's site fra is behind IPv4 NAT
+# Makes the ring of plain-ring.md with names that have IPv4 and IPv6 addresses, and signs. The coordinator's site fra is behind IPv4 NAT
 # without hairpin, ams knows itself as 127.0.1.1, and par and the approver Ben have only IPv6.
 # Needs root, and `mvn -Pdist -DskipTests package`.
 # shellcheck disable=SC2154,SC2034 # The library sets "hosts", and reads "values".

@@ -4,13 +4,15 @@
 runners=$root/target/runners/bin
 ci=$root/deploy/acceptance/ci
 [ -x "$runners/act" ] || fail "act is missing: run '.ci/install --full'"
-node_packages "$ci"
+[ -d "$ci/node_modules" ] || npm ci --prefix "$ci" --ignore-scripts --no-audit --no-fund
 mkdir -p "$work"/{runner,artifacts}
+# A command that puts a job into another network.
+runner_place=()
 
 on_runner() (
   cd "$project" || exit
   umask 022
-  env -i "PATH=$PATH" "HOME=$work/runner" "TMPDIR=$work/runner" LC_ALL=C.UTF-8 "COUNTERSIGN_JAVA_OPTS=$COUNTERSIGN_JAVA_OPTS" "$@" 2>&1 |
+  "${runner_place[@]}" env -i "PATH=$PATH" "HOME=$work/runner" "TMPDIR=$work/runner" LC_ALL=C.UTF-8 "COUNTERSIGN_JAVA_OPTS=$COUNTERSIGN_JAVA_OPTS" "$@" 2>&1 |
     tee -a "$work/jobs.log"
 )
 
@@ -19,7 +21,7 @@ stand_in() { echo "$(grep -oE "actions/$1@[0-9a-f]{40}" "$project/.github/action
 
 # github JOB [SED_SCRIPT]: the script edits the workflow for this run. 'needs' is dropped, because act would repeat the earlier jobs.
 github() {
-  sed -e '/^ *needs:/d' -e "${2:-}" "$project/.github/workflows/release.yml" >"$work/release.yml"
+  sed -e '/^ *needs:/d' -e "${2:-}" "$project/.github/workflows/signed-release.yml" >"$work/release.yml"
   jq -n --arg ref "refs/tags/$tag" '{$ref}' >"$work/event.json"
   on_runner ACT_DISABLE_VERSION_CHECK=1 "$runners/act" push --job "$1" --workflows "$work/release.yml" --eventpath "$work/event.json" \
     --platform ubuntu-latest=-self-hosted --action-offline-mode --no-cache-server --container-daemon-socket - --secret GITHUB_TOKEN=unused-secret \
@@ -40,6 +42,6 @@ gitlab() {
   local name audience token
   [ -s "$work/pipeline.yml" ] || gitlab_ci_local --preview >"$work/pipeline.yml"
   read -r _ name _ audience < <(grep -m 1 -A 2 id_tokens: "$work/pipeline.yml" | xargs)
-  token=$(curl -sSf -H 'Authorization: Bearer mock' "$gitlab_issuer/token?pipeline=1&audience=$audience" | jq -r .value)
+  token=$(curl -sSf -H 'Authorization: Bearer mock' "$gitlab_issuer/token?pipeline=${pipeline:-1}&audience=$audience" | jq -r .value)
   gitlab_ci_local "$@" --json-schema-validation=false --variable "${name%:}=$token"
 }

@@ -3,6 +3,7 @@
 #
 # In a "console" block, "[HOST...]$ " starts a command, and each line after it must occur in the output of the first of these hosts.
 # In a command, NAME is the host's name, and other words in capitals come from the array 'values'. VERBOSE=1 shows all output.
+# A question is answered as in that output, with the host's name in place of the first one's.
 # A command is addressed by a part of its text; the first that has it is meant. A line break stands for its end.
 # shellcheck source=page.sh
 . "$(dirname "${BASH_SOURCE[0]}")/page.sh"
@@ -41,6 +42,14 @@ places_of() { echo "${places[$(index_of "$1")]}"; }
 # output TEXT HOST: the file with what the command has printed there.
 output() { echo "$work/output/$(index_of "$1")-$2"; }
 
+# answer_from_page QUESTION: prints what follows it in the output that the page shows.
+answer_from_page() {
+  local line
+  while IFS= read -r line; do
+    [[ "$line " != "$1"* ]] || { echo "${line:${#1}}" && return; }
+  done <<<"${page_answers:-}"
+  return 1
+}
 # Copies a terminal's output to descriptor 4, and prints what a person would type.
 answer() {
   local line='' char
@@ -52,6 +61,7 @@ answer() {
       *PIN*': ') echo 'only for this test' ;;
       *'[y/N] ') echo y ;;
       *'Type yes: ' | *[Tt]'ype yes'*$':\n') echo yes ;;
+      [A-Z]*'): ' | 'Name of the ring: ' | 'URL '*': ') answer_from_page "$line" || continue ;;
       *$'\n') ;;
       *) continue ;;
     esac
@@ -74,7 +84,7 @@ begin() {
   for word in "${!values[@]}"; do command=${command//$word/${values[$word]}}; done
   say "[$2] $command"
   : >"$file"
-  in_terminal "$2" "$command" "$file" &
+  page_answers=${shown[index]//${places[index]%% *}/$2} in_terminal "$2" "$command" "$file" &
   running[$file]=$!
 }
 # ends TEXT HOST STATUS: waits until the command has ended so.

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # sites.sh sets the variables.
-# console_at_sites follows approve-in-a-browser.md from the ring of three-sites.md. Needs Node, and chromium or $CHROMIUM.
+# console_at_sites follows approve-in-a-browser.md from the ring of plain-ring.md. Needs Node, and chromium or $CHROMIUM.
 
 # The browser uses the network of Dee's host.
 open_browser() {

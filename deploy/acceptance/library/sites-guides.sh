@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
-# Follows the guides that start from the ring of three-sites.md. The later ones install the release that 'upgrade' has made.
+# Follows the guides that start from the ring of plain-ring.md. The later ones install the release that 'upgrade' has made.
 is_full() { [ "${FULL:-}" = 1 ]; }
 
 # Makes the next release of this build in $work/new: a higher version, and one more jar.

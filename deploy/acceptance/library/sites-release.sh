@@ -1,34 +1,23 @@
 # shellcheck shell=bash disable=SC2154 # sites.sh sets the variables.
 # A CI job on the host runner signs a release with the keys packages and code of sites-combined.sh.
-issuer=http://127.0.0.1:7900
+repository_host=http://127.0.0.1:7900
+issuer=$repository_host/_services/token
 
 # Only an issuer on loopback may use plain HTTP. So each host that asks the mock gets its own, and all have one key.
 # start_issuer HOST...
 start_issuer() {
   local host
   for host; do
-    MOCK_PORT=${issuer##*:} MOCK_KEY=$(on runner 'cat issuer.key') nsenter --target "$(host_init "$host")" --net --pid \
-      setsid --fork node "$root/deploy/acceptance/web/mock-issuer.js" 4b825dc642cb6eb9a060e54bf8d69288fbee4904 v2.4.0 >/dev/null 2>&1 3>&-
+    MOCK_GITHUB=1 MOCK_CLIENT=$(compgen -G "$root/deploy/target/countersign-client-*.zip") MOCK_PORT=${repository_host##*:} MOCK_KEY=$(on runner 'cat issuer.key') nsenter --target "$(host_init "$host")" --net --pid \
+      setsid --fork node "$root/deploy/acceptance/web/mock-issuer.js" "${commit_file:-4b825dc642cb6eb9a060e54bf8d69288fbee4904}" v2.4.0 >/dev/null 2>&1 3>&-
   done
-  for host; do until_true 60 on "$host" "exec 3<>/dev/tcp/127.0.0.1/${issuer##*:}"; done
+  for host; do until_true 60 on "$host" "exec 3<>/dev/tcp/127.0.0.1/${repository_host##*:}"; done
 }
 
-trust_repository() {
-  on runner 'openssl genrsa -out issuer.key 2048'
-  start_issuer ada
-  approved "member add-requester pipeline --key packages,code --oidc-issuer $issuer --oidc-bind-key \
-    --oidc-claim repository_id=123456 --oidc-claim 'ref=refs/tags/v*' --yes"
-  quick ada 'rm team.connection && countersign member connection' >/dev/null 2>&1
-  send ada team.connection ben cy dee runner
-}
-
-certify_release_keys() {
-  approved "key public packages --as openpgp --user-id 'Example Releases' -o packages.asc"
-  approved "ca csr --key code --subject 'CN=Example Releases' -o code.csr"
-  on user@ada "openssl req -x509 -newkey rsa:2048 -noenc -subj '/CN=Example Vendor' -keyout vendor.key -out vendor.pem &&
-    openssl x509 -req -in code.csr -CA vendor.pem -CAkey vendor.key -out code.pem \
-      -extfile <(printf 'keyUsage = digitalSignature\nextendedKeyUsage = codeSigning\n')" 2>/dev/null
-  for file in packages.asc code.pem vendor.pem; do send ada $file runner; done
+# Its list is shorter than the set-up's, so that a release needs no real packages.
+equip_runner() {
+  local file
+  for file in to-commit/keys/{packages.asc,code.pem} vendor.pem; do send ada "$file" runner; done
   on user@runner 'cat >signing.conf' <<'END'
 from = dist
 signed-paths = true

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
-# Follows add-a-key.md on the ring of three-sites.md, while it has the sites fra, ams and par.
+# Follows add-a-key.md on the ring of plain-ring.md, while it has the sites fra, ams and par.
 
 # join_sites TEXT: the sites join the ceremony that this running command of Ada's has opened.
 join_sites() {

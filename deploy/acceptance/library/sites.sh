@@ -8,15 +8,14 @@
 # shellcheck source=jit.sh
 . "$root/deploy/acceptance/library/jit.sh"
 guides=$root/deploy/docs/guides
-# shellcheck disable=SC2034 # For those checks.
-page=$guides/three-sites.md
+page=$root/deploy/docs/setup/plain-ring.md
 
 stage() { say "-- $1: at $SECONDS s, $(cpu_seconds) s of CPU"; }
 has_dealer() { [ "${NO_DEALER:-}" != 1 ]; }
-# openssl_check FILE: the command of three-sites.md that verifies FILE.sig with main.pem.
+# openssl_check FILE: the command of plain-ring.md that verifies FILE.sig with main.pem.
 openssl_check() {
   local command
-  command=$(grep -o -m 1 "openssl $(has_dealer && echo dgst || echo pkeyutl) .*" "$guides/three-sites.md")
+  command=$(grep -o -m 1 "openssl $(has_dealer && echo dgst || echo pkeyutl) .*" "$page")
   echo "${command//release.txt/"$1"}"
 }
 # The guides show a ring with RSA keys.

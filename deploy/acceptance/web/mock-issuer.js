@@ -1,7 +1,9 @@
 // An OpenID Connect issuer on loopback, with the token call of GitHub Actions, for a job of acme/app at the given commit and tag. It prints its URL.
-// MOCK_PORT and MOCK_KEY, a private key in PEM, let it start again as the same issuer.
+// MOCK_PORT and MOCK_KEY, a private key in PEM, let it start again as the same issuer. A commit that starts with '/' names a file that holds it.
+// It also answers for the repository's id, and serves the file MOCK_CLIENT. With MOCK_GITHUB, its issuer has the path of GitHub Enterprise Server.
 import { Buffer } from 'node:buffer';
 import { createPublicKey, generateKeyPairSync, sign } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { argv, env } from 'node:process';
 
@@ -11,20 +13,24 @@ const [sha, tag] = argv.slice(2);
 const ref = tag ? `refs/tags/${tag}` : 'refs/heads/main';
 const jobs = {
   github: { sub: `repo:acme/app:ref:${ref}`, repository: 'acme/app', repository_id: '123456', ref, ref_protected: 'true', sha, run_id: '1', event_name: 'push' },
-  gitlab: { sub: `project_path:acme/app:ref_type:tag:ref:${tag}`, project_path: 'acme/app', project_id: '123456', ref: tag, ref_path: ref, ref_protected: 'true', sha },
+  gitlab: { sub: `project_path:acme/app:ref_type:tag:ref:${tag}`, project_path: 'acme/app', project_id: '123456', ref: tag, ref_type: 'tag', ref_path: ref, ref_protected: 'true', sha },
 };
 const encode = (part) => Buffer.from(JSON.stringify(part)).toString('base64url');
+const base = env.MOCK_GITHUB ? '/_services/token' : '';
 let issuer;
 
 function token(query) {
   const iat = Math.floor(Date.now() / 1000);
   const job = query.has('pipeline') ? { ...jobs.gitlab, pipeline_id: query.get('pipeline') } : jobs.github;
-  const text = [{ alg: 'RS256', kid: 'mock' }, { iss: issuer, aud: query.get('audience'), iat, exp: iat + 300, ...job }].map(encode).join('.');
+  const text = [{ alg: 'RS256', kid: 'mock' }, { iss: issuer, aud: query.get('audience'), iat, exp: iat + 300, ...job, sha: sha?.startsWith('/') ? readFileSync(sha, 'utf8').trim() : sha }].map(encode).join('.');
   return `${text}.${sign('sha256', Buffer.from(text), key.privateKey).toString('base64url')}`;
 }
 
 function answer({ url, headers }) {
-  const { pathname, searchParams } = new URL(url, issuer);
+  const { pathname: path, searchParams } = new URL(url, issuer);
+  if (path === (base ? '/api/v3/repos/acme/app' : '/api/v4/projects/acme%2Fapp')) return { id: 123456 };
+  if (path === '/countersign-client.zip' && env.MOCK_CLIENT) return readFileSync(env.MOCK_CLIENT);
+  const pathname = path.startsWith(base) ? path.slice(base.length) : '';
   if (pathname === '/.well-known/openid-configuration') return { issuer, jwks_uri: `${issuer}/jwks` };
   if (pathname === '/jwks') return { keys: [{ ...key.publicKey.export({ format: 'jwk' }), kid: 'mock' }] };
   if (pathname === '/token' && headers.authorization === 'Bearer mock') return { value: token(searchParams) };
@@ -35,8 +41,8 @@ function answer({ url, headers }) {
 
 const server = createServer((request, response) => {
   const body = answer(request);
-  response.writeHead(body ? 200 : 403).end(JSON.stringify(body ?? {}));
+  response.writeHead(body ? 200 : 403).end(Buffer.isBuffer(body) ? body : JSON.stringify(body ?? {}));
 }).listen(Number(env.MOCK_PORT ?? 0), '127.0.0.1', () => {
-  issuer = `http://127.0.0.1:${server.address().port}`;
+  issuer = `http://127.0.0.1:${server.address().port}${base}`;
   console.log(issuer);
 });

@@ -1,0 +1,55 @@
+# shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
+# Follows three-sites.md, which makes the recommended ring. Needs sites-softhsm.sh, sites-backups.sh and sites-release.sh.
+NO_DEALER=1
+
+# Installs the package, and gives each site a token and an account in the store.
+prepare_hosts() {
+  local host
+  page_read "$guides/protect-a-device.md"
+  page_read <(sed -E "s,https://(github.com|downloads.example.org),$repository_host," "$guides/three-sites.md")
+  install_once fra ams par ada ben cy dee runner
+  for host in fra ams par; do install_softhsm $host; done
+  follow usermod
+  follow --init-token
+  follow 'read -rsp'
+  open_vault
+  on runner 'openssl genrsa -out issuer.key 2048'
+  start_issuer ada
+}
+# The last commands that the set-up makes needless on protect-a-device.md and back-up-and-restore.md.
+tokens_are_set_up='read -rsp' backups_are_set_up='backup seal'
+
+# describe_ring [OPTIONS]: the people make their cards, and Ada writes the ring file and opens the table.
+describe_ring() {
+  local host
+  follow 'card new'
+  for host in ben cy dee; do send "$host" "$host.enrol" ada; done
+  begin 'ring init' ada "${1:-}"
+  finish 'ring init' ada
+  amend_ring_file
+  begin 'ceremony table' ada
+  values[HASH]=$(await 'ceremony table' ada 'join --site par --plan \K\w+(?= )')
+  values[TABLE]=$(await 'ceremony table' ada 'join --site par .* --table \K\S+:7400')
+}
+
+approve_first_record() {
+  values[RECORD]=$(await 'ceremony table' ada 'countersign approve \K\w{64}(?= --card)')
+  send ada team.connection ben cy dee runner
+  follow 'approve RECORD'
+}
+approve_public_files() {
+  local line
+  values[IDS]=$(await 'ceremony table' ada 'countersign approve \K\w{64} \w{64}')
+  follow 'approve IDS'
+  ends 'ceremony table' ada 0
+  while IFS= read -r line; do
+    printed "$line" "$(output 'ceremony table' ada)" || fail "not printed: $line"$'\n'"$(tail -n 20 "$(output 'ceremony table' ada)")"
+  done < <(awk '/^```/ { inside = ($0 == "```text"); next } inside' "$guides/three-sites.md")
+}
+
+# The team's own CA, whose root is vendor.pem.
+certify_code_key() {
+  on user@ada "openssl req -x509 -newkey rsa:2048 -noenc -subj '/CN=Example Vendor' -keyout vendor.key -out vendor.pem &&
+    openssl x509 -req -in to-commit/keys/code.csr -CA vendor.pem -CAkey vendor.key -out to-commit/keys/code.pem \
+      -extfile <(printf 'keyUsage = digitalSignature\nextendedKeyUsage = codeSigning\n')" 2>/dev/null
+}
