@@ -4,6 +4,7 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.ssh.SshSigFormat;
+import io.countersign.coordinator.internal.assessment.RecommendedRing;
 import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.deploy.simulate.internal.site.Client;
 import io.countersign.deploy.simulate.internal.storage.Scratch;
@@ -42,7 +43,7 @@ final class Artifacts implements AutoCloseable {
               Bound.FORMAT.label(),
               Bound.FORMAT.parse("sshsig"),
               Bound.COMPARE.label(),
-              Bound.COMPARE.parse("always")));
+              Bound.COMPARE.parse(RecommendedRing.COMPARE.label())));
 
   private final Scratch copies = Scratch.create();
   private final Ring first;

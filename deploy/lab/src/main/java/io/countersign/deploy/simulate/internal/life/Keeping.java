@@ -1,6 +1,7 @@
 package io.countersign.deploy.simulate.internal.life;
 
 import io.countersign.admin.internal.backup.BackupPlan;
+import io.countersign.coordinator.internal.assessment.RecommendedRing;
 import io.countersign.deploy.simulate.internal.fixture.DerivedKeys;
 import io.countersign.deploy.simulate.internal.site.Calls;
 import io.countersign.deploy.simulate.internal.site.Client;
@@ -65,7 +66,8 @@ final class Keeping {
             ring ->
                 Commands.listing(ring, backups(ring, Founding.FOUNDERS))
                     .custody(
-                        custody -> custody.withUnlock(RingRecord.SWA, Custody.Storage.REQUEST)));
+                        custody ->
+                            custody.withUnlock(RingRecord.SWA, RecommendedRing.ADMIN_UNLOCK)));
     calls.runFor(REPORTED);
     machines.alive().forEach(cast.renewals()::follow);
     return signed;
@@ -251,7 +253,7 @@ final class Keeping {
         new BackupPlan(
             devices,
             custodians,
-            Optional.of(2),
+            Optional.of(RecommendedRing.CUSTODIANS_NEEDED),
             Optional.empty(),
             /* hot= */ false,
             /* renew= */ isProtected));

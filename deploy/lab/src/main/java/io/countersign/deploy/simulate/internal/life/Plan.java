@@ -1,5 +1,6 @@
 package io.countersign.deploy.simulate.internal.life;
 
+import io.countersign.coordinator.internal.assessment.RecommendedRing;
 import io.countersign.deploy.simulate.internal.site.World;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.internal.form.Feature;
@@ -104,7 +105,7 @@ record Plan(Threshold shape, int version, boolean hostile, boolean faulty, List<
     if (random.nextBoolean()) {
       all.add(Event.SEVERAL_TROUBLES);
     }
-    return new Plan(shape, Versions.RECORDS, hostile, faulty, all);
+    return new Plan(shape, RecommendedRing.VERSION.records(), hostile, faulty, all);
   }
 
   /** Returns true if the ring has a locked admin key, a limited key and renewing backups. */
@@ -113,6 +114,6 @@ record Plan(Threshold shape, int version, boolean hostile, boolean faulty, List<
   }
 
   KeyType admin() {
-    return isProtected() && Sodium.isUsable() ? KeyType.ED25519 : KeyType.RSA;
+    return isProtected() && Sodium.isUsable() ? RecommendedRing.ADMIN_TYPE : KeyType.RSA;
   }
 }
