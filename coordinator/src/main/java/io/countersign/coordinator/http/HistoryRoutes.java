@@ -98,12 +98,16 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
 
   /** Answers with the formats of the latest signatures of all requesters. */
   CompletionStage<HttpResponse> formats(String caller) {
+    return usedFormats(caller).thenApply(Routes::ok);
+  }
+
+  CompletionStage<UsedFormats> usedFormats(String caller) {
     HistoryQuery signed = new HistoryQuery(Map.of("state", RequestView.SIGNED));
     var call = new HistoryPager.Call(signed, HistoryPager.Sight.ALL, "", HistoryPage.MOST);
     return asker
         .ask(CoordinatorCommand.ListAll::new)
         .thenCompose(list -> available(history.page(caller, list.requests(), call)))
-        .thenApply(page -> Routes.ok(UsedFormats.of(page.orElseThrow().requests())));
+        .thenApply(page -> UsedFormats.of(page.orElseThrow().requests()));
   }
 
   /** Only the first page has the head, so that the pages add up to one file. */

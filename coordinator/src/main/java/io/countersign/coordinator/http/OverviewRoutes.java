@@ -14,13 +14,16 @@ import akka.http.javadsl.server.Route;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.assessment.OpenPgpKeys;
+import io.countersign.coordinator.internal.assessment.Protections;
 import io.countersign.coordinator.internal.history.HistoryPager.Sight;
+import io.countersign.coordinator.internal.history.UsedFormats;
 import io.countersign.coordinator.internal.status.Activity;
 import io.countersign.coordinator.internal.status.Expiries;
 import io.countersign.coordinator.internal.status.Overview;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -64,6 +67,7 @@ record OverviewRoutes(
         pathPrefix(
             segment("keys").slash(segment()),
             name -> authority.reads(request, () -> Routes.key(setup.ring(), name))),
+        path("protections", () -> onGet(() -> protections(request))),
         path("expiries", () -> onGet(this::expiries)));
   }
 
@@ -79,6 +83,14 @@ record OverviewRoutes(
             (found, counts) -> Overview.of(found, counts.nodes()))
         .thenCombine(new SubjectAdmission(asker, setup.ring()).areTaken(), Overview::withSubjects)
         .thenApply(Routes::ok);
+  }
+
+  private CompletionStage<HttpResponse> protections(HttpRequest request) {
+    return facts
+        .all("")
+        .thenCombine(
+            FactFinder.orElse(history.usedFormats(node(request)), new UsedFormats(Map.of())),
+            (found, used) -> Routes.ok(Protections.of(found, used.keys())));
   }
 
   private CompletionStage<HttpResponse> requests(HttpRequest request) {

@@ -276,6 +276,7 @@ class ApiDescriptionIT {
         "inboxEvidence",
         () -> api.call(people, "bo", "/v1/inbox/history/" + request.id().hex() + "/evidence", ""));
     calls.put("activity", () -> overview("/activity"));
+    calls.put("protections", () -> overview("/protections"));
     calls.put("expiries", () -> overview("/expiries"));
     calls.put("overviewOfAuthority", () -> overview("/keys/main/chain"));
     SignedRequest byCard = api.request();

@@ -285,6 +285,7 @@ class ConsoleApiIT {
       assertThat(api.send(node, "GET", path, "", "").statusCode()).as(path).isEqualTo(403);
     }
     assertThat(overview("").get("margins").findValuesAsText("key")).contains(TestRing.MAIN);
+    assertThat(overview("/protections").findValuesAsText("name")).contains("device-tokens");
     assertThat(overview("/expiries").findValuesAsText("name"))
         .contains("ada", "device-1")
         .doesNotContain("agent-1-1");

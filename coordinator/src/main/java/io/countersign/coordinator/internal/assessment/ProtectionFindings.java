@@ -20,6 +20,8 @@ import java.util.stream.Stream;
  * without.
  */
 public final class ProtectionFindings {
+  private static final String NEED = Integer.toString(RecommendedRing.CUSTODIANS_NEEDED);
+
   private ProtectionFindings() {}
 
   /** Returns the findings that the others do not cure already. */
@@ -54,16 +56,20 @@ public final class ProtectionFindings {
     return facts.reports().flatMap(Facts.Reports::signs).orElse(Signs.NONE).deviceTokens();
   }
 
+  /** Returns the devices that answer, and report no token. */
+  static List<String> plainDevices(Facts facts) {
+    return facts.reports().filter(reports -> reports.signs().isPresent()).stream()
+        .flatMap(reports -> reports.status().devices().stream())
+        .filter(device -> Set.of("up", "no-shares").contains(device.state()))
+        .map(device -> device.name())
+        .filter(name -> stays(facts.ring(), name))
+        .filter(name -> tokens(facts).stream().noneMatch(one -> one.device().equals(name)))
+        .toList();
+  }
+
   private static Optional<Finding> withoutToken(Facts facts, String contrast) {
     Ring ring = facts.ring();
-    List<String> plain =
-        facts.reports().filter(reports -> reports.signs().isPresent()).stream()
-            .flatMap(reports -> reports.status().devices().stream())
-            .filter(device -> Set.of("up", "no-shares").contains(device.state()))
-            .map(device -> device.name())
-            .filter(name -> stays(ring, name))
-            .filter(name -> tokens(facts).stream().noneMatch(one -> one.device().equals(name)))
-            .toList();
+    List<String> plain = plainDevices(facts);
     if (plain.isEmpty()) {
       return Optional.empty();
     }
@@ -76,7 +82,7 @@ public final class ProtectionFindings {
             .toList();
     List<Step> cure = new ArrayList<>();
     if (!unsaved.isEmpty() && renewingPeers(ring, Role.DEVICE).isEmpty()) {
-      cure.add(Cures.run("backup", unsaved, "--custodians", "NAMES", "--need", "2").administered());
+      cure.add(singleBackup(unsaved));
       if (!Cures.isLocal(ring)) {
         unsaved.forEach(one -> cure.add(Cures.at(ring, one, Step.run("backup", "seal", one))));
       }
@@ -91,7 +97,22 @@ public final class ProtectionFindings {
             cure));
   }
 
-  private static List<Step> protecting(Ring ring, String device) {
+  static Step singleBackup(List<String> nodes) {
+    return Cures.run("backup", nodes, "--custodians", "NAMES", "--need", NEED).administered();
+  }
+
+  static Step renewing(List<String> nodes) {
+    return Cures.run("backup", nodes, "--renew", "--custodians", "NAMES", "--need", NEED)
+        .administered();
+  }
+
+  /** Returns the step that has a node's host renew its backups. */
+  static Step following(Ring ring, String node) {
+    return Cures.at(ring, node, Step.run("backup", "seal", "--follow", "--via", "COMMAND"))
+        .onlyIf("its host renews no backups yet");
+  }
+
+  static List<Step> protecting(Ring ring, String device) {
     return List.of(
         Cures.stop(ring, device),
         Cures.at(
@@ -131,16 +152,8 @@ public final class ProtectionFindings {
       return Optional.empty();
     }
     List<Step> cure = new ArrayList<>();
-    cure.add(
-        Cures.run("backup", lacking, "--renew", "--custodians", "NAMES", "--need", "2")
-            .administered());
-    lacking.stream()
-        .map(
-            one ->
-                Cures.at(ring, one, Step.run("backup", "seal", "--follow", "--via", "COMMAND"))
-                    .onlyIf("its host renews no backups yet"))
-        .distinct()
-        .forEach(cure::add);
+    cure.add(renewing(lacking));
+    lacking.stream().map(one -> following(ring, one)).distinct().forEach(cure::add);
     return Optional.of(
         new Finding(
             FindingCause.NO_RENEWING_BACKUP,
@@ -175,7 +188,7 @@ public final class ProtectionFindings {
                 cure));
   }
 
-  private static boolean stays(Ring ring, String node) {
+  static boolean stays(Ring ring, String node) {
     return ring.party(node).filter(party -> !party.revoked()).isPresent()
         && !ring.policy().custody().leaving().contains(node);
   }

@@ -10,6 +10,9 @@ import java.util.Optional;
 
 /** Turns the hosts' reports on their renewing backups and stores into findings, faults first. */
 public final class StoreFindings {
+  static final Step RESTRICT =
+      Step.byHand(
+          "have the store's owner install countersign-store, and put restrict,command=\"countersign-store serve\" before each host's key in .ssh/authorized_keys");
   private static final Step PRUNE =
       Step.byHand(
               "prove each node's newest file in the store with 'countersign backup verify FILE --ask --card CARD', and have the store's owner run the 'countersign-store prune' that it prints")
@@ -104,8 +107,7 @@ public final class StoreFindings {
               FindingCause.BACKUP_STORE_PLAIN,
               "whoever takes over the host of %s can also delete its backups in the store"
                   .formatted(names),
-              Step.byHand(
-                  "have the store's owner install countersign-store, and put restrict,command=\"countersign-store serve\" before each host's key in .ssh/authorized_keys"));
+              RESTRICT);
       case OLD_SHARES -> oldShares(nodes);
       case STORE_NEARLY_FULL ->
           advice(

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
  * version, and lists the protections that it lacks. A trial ring on one machine gets no advice.
  */
 final class UpgradeFindings {
+  static final String ALL_UPGRADED = "all nodes and clients run this release";
+
   private static final Pattern LOOPBACK =
       Pattern.compile("(127\\.[0-9.]+|localhost|\\[::1]):[0-9]+");
 
@@ -31,27 +33,13 @@ final class UpgradeFindings {
             .allMatch(device -> LOOPBACK.matcher(device.address()).matches())) {
       return Optional.empty();
     }
-    String unreported =
-        Stream.of(Role.HEARTBEAT, Role.SATELLITE, Role.SERVICE)
-            .flatMap(role -> ring.inForce(role).stream())
-            .map(Ring.Party::name)
-            .collect(Collectors.joining(","));
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "ring",
-                "upgrade",
-                "--record-version",
-                Integer.toString(ChosenVersion.LATEST.records())));
+    List<String> command = options(ring);
     List<String> lacks = new ArrayList<>();
     if (!Feature.SURVIVAL_PROOFS.in(ring.formatVersion())) {
       lacks.add("no card can replace a lost requester");
       lacks.add("nothing proves before a removal that those who remain suffice");
     }
-    List<String> conditions = new ArrayList<>(List.of("all nodes and clients run this release"));
-    if (!unreported.isEmpty()) {
-      command.addAll(List.of("--confirm", unreported));
-    }
+    List<String> conditions = new ArrayList<>(List.of(ALL_UPGRADED));
     if (!ContinuityKeys.areUsed(ring)) {
       lacks.add("a refresh leaves a stolen disk useful");
     }
@@ -74,9 +62,25 @@ final class UpgradeFindings {
             "ring " + ring.name(),
             State.ADVICE,
             String.join(", ", lacks),
-            Step.run(command.toArray(String[]::new))
+            Cures.run("ring upgrade", command)
                 .administered()
                 .onlyIf(String.join(", and ", conditions))));
+  }
+
+  /** Returns a new list of the options that move a ring to the newest records. */
+  static List<String> options(Ring ring) {
+    String unreported =
+        Stream.of(Role.HEARTBEAT, Role.SATELLITE, Role.SERVICE)
+            .flatMap(role -> ring.inForce(role).stream())
+            .map(Ring.Party::name)
+            .collect(Collectors.joining(","));
+    List<String> options =
+        new ArrayList<>(
+            List.of("--record-version", Integer.toString(ChosenVersion.LATEST.records())));
+    if (!unreported.isEmpty()) {
+      options.addAll(List.of("--confirm", unreported));
+    }
+    return options;
   }
 
   /**

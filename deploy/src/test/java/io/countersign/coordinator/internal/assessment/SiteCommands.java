@@ -50,7 +50,7 @@ final class SiteCommands {
     private static final long serialVersionUID = 1;
   }
 
-  private record Call(String command, List<String> operands, Map<String, String> options) {
+  record Call(String command, List<String> operands, Map<String, String> options) {
     static Call parse(List<String> words) {
       String[] typed = words.toArray(String[]::new);
       ParseResult result = CountersignCommand.commandLine(typed).parseArgs(typed);

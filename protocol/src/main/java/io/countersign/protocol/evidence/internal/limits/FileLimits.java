@@ -69,6 +69,11 @@ public record FileLimits(FormatGroup group, Compare compare, List<String> rules)
             .anyMatch(rule -> rule(rule).isPresent());
   }
 
+  /** Returns true if a document key without a format can get one beside its purposes and limits. */
+  public static boolean canBeAdded(AccessPolicy.Limits limits, List<String> purposes) {
+    return limits.isEmpty() && PURPOSES.containsAll(purposes);
+  }
+
   /** Returns the normal form of a typed rule, if it is for a format's parameter. */
   static Optional<String> rule(String typed) {
     int colon = typed.indexOf(':');
