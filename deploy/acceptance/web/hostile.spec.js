@@ -67,11 +67,18 @@ test('awkward strings stay text on the read-only pages', async () => {
   const [{ id }] = names.map((name) => ring.ask(name, 'text'));
   for (const [path, places, strings = AWKWARD] of [
     ['ring', ['.notice', '.entries', 'td .small', 'td strong']], ['expiries', ['td strong']], ['authorities', ['td strong', 'td .small']],
-    [`timeline/${id}`, ['.timeline strong', '.timeline div.muted']], ['requests', ['td a'], names],
+    [`timeline/${id}`, ['.timeline strong', '.timeline div.muted']], ['requests', ['td a'], names], ['protections', ['h2', 'dd', 'li code']],
   ]) {
     await visit(path);
     for (const place of places) await requireText(place, strings);
   }
+});
+
+test('the page of protections shows each state, and the steps for what the ring lacks', async () => {
+  await visit('protections');
+  assert.deepEqual(await page.locator('main .badge').allTextContents(), ['Has', 'Lacks', 'Unknown']);
+  assert.deepEqual(await page.locator('main li').allTextContents(), ['countersign key settings swa --unlock request, approved by the administrators']);
+  if (process.env.SCREENSHOTS) await page.screenshot({ path: `${process.env.SCREENSHOTS}/protections.png` });
 });
 
 test('a document with a script is shown as text, and downloads as an inert file', async (context) => {
@@ -204,7 +211,7 @@ for (const [colorScheme, width] of [['light', 1280], ['dark', 360]]) {
       ring.ask('token', 'text', { form: 'digest', size: -1 }), Object.assign(ring.ask('altered', 'text'), { content: Buffer.from('other') }),
       ring.ask('notes.txt', 'text\u202e'),
     ];
-    const paths = ['inbox', 'ring', 'requests', `timeline/${sheets[0].id}`, 'activity', 'authorities', 'expiries', 'delegations', 'history', 'evidence'];
+    const paths = ['inbox', 'ring', 'requests', `timeline/${sheets[0].id}`, 'activity', 'authorities', 'expiries', 'protections', 'delegations', 'history', 'evidence'];
     for (const path of [...paths, ...sheets.map(({ id }) => `request/${id}`)]) {
       await visit(path);
       assert.deepEqual(await axe(page), [], path);

@@ -304,6 +304,18 @@ export class MockRing {
         ({ key, notAfter: now() + 9e7, crlFrom: now(), crlUntil: now() + 6e5, limits: { acme: 'server', permit: key }, threshold: 2, validators: [key] }));
       return { time: now(), authorities, expiries: ['ada', 'ben', ...texts].map((name, at) => ({ kind: 'card', name, notAfter: now() + 9e5 + at * 5e6 })) };
     }
+    if (area === 'protections') {
+      const row = (title, state, more) => ({ title, state, lacking: [], unknown: [], text: '', risk: '', steps: [], ...more });
+      const step = (shell) => ({ command: [], action: '', node: '', approvers: 'the administrators', condition: '', shell });
+      return {
+        protections: [
+          row('Newest records', 'has'),
+          row('Admin key locked', 'lacks', { lacking: ['swa'], risk: 'no card is needed', steps: [step('countersign key settings swa --unlock request')] }),
+          row('Devices under tokens', 'unknown', { unknown: [DEVICES[2]], text: 'a device reports its token only while it answers' }),
+          ...texts.map((text) => row(text, text, { lacking: [text], text, steps: [step(text)] })),
+        ],
+      };
+    }
     if (area && !id) return { requests: this.views.slice(0, 50), total: this.requests.size, next: '' };
     if (area) {
       const { view } = this.requests.get(id);

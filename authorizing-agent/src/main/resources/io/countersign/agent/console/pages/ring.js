@@ -75,7 +75,7 @@ function findingNotice({ subject, state, text, cure }) {
 }
 
 /** @param {Step[]} steps */
-function stepList(steps) {
+export function stepList(steps) {
   return h('ol', {}, steps.map(({ command, action, node, approvers, condition, shell, irreversible }) => h('li', {},
     condition && safeText(`If ${condition}: `),
     shell || command.length > 0 ? h('code', {}, safeText(shell ?? ['countersign', ...command].join(' '))) : safeText(action),

@@ -8,6 +8,7 @@ import { evidencePage } from './evidence.js';
 import { historyPage } from './history.js';
 import { inboxPage } from './inbox.js';
 import { peoplePage } from './people.js';
+import { protectionsPage } from './protections.js';
 import { requestPage } from './request.js';
 import { requestsPage } from './requests.js';
 import { ringPage } from './ring.js';
@@ -26,6 +27,7 @@ export const routes = [
   { path: 'delegations', title: 'Delegations', icon: 'people', approvers: true, render: delegationsPage },
   { path: 'ring', title: 'Ring', icon: 'ring', tab: 'Devices', render: ringPage },
   { path: 'people', title: 'People', parent: 'ring', tab: 'People', render: peoplePage },
+  { path: 'protections', title: 'Protections', parent: 'ring', tab: 'Protections', render: protectionsPage },
   { path: 'expiries', title: 'Expiries', parent: 'ring', tab: 'Expiries', render: expiriesPage },
   { path: 'history', title: 'History', parent: 'ring', tab: 'History', render: historyPage },
   { path: 'requests', title: 'Requests', icon: 'list', tab: 'Search', render: requestsPage },
