@@ -93,6 +93,7 @@ nav:
           - administer/nodes.md
       - Operate:
           - operate/operating.md
+          - operate/protections.md
           - operate/monitoring.md
           - operate/notifications.md
           - operate/backups.md

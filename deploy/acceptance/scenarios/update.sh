@@ -8,6 +8,8 @@ steps=(ring update afterwards broken-build unnamed-build)
 . "$scenarios/unsealing.sh"
 version=${RELEASE:-$latest}
 people=$work/people
+# The ring of the latest release also gets the protections that one machine can have.
+[ "$version" != "$latest" ] || steps=(ring update afterwards protections broken-build unnamed-build)
 
 # runs_new PID: the process runs the build of the tarball.
 runs_new() { grep -qF "/software/${new_build:?}/lib/" "/proc/$1/cmdline"; }

@@ -23,14 +23,12 @@ final class MixedFormats {
 
   private MixedFormats() {}
 
-  /**
-   * Returns no advice if the coordinator is of an older release, or is still reading its history.
-   */
-  static List<Finding> find(Ring ring, ApiClient api) throws InterruptedException {
+  /** Returns no use if the coordinator is of an older release, or is still reading its history. */
+  static UsedFormats used(ApiClient api) throws InterruptedException {
     try {
-      return of(ring, api.usedFormats());
+      return api.usedFormats();
     } catch (ApiException unavailable) {
-      return List.of();
+      return new UsedFormats(Map.of());
     }
   }
 

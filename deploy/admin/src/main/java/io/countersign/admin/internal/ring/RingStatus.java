@@ -19,7 +19,9 @@ import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.LiveGrant;
 import io.countersign.coordinator.internal.assessment.Margin;
 import io.countersign.coordinator.internal.assessment.PauseFindings;
+import io.countersign.coordinator.internal.assessment.Protections;
 import io.countersign.coordinator.internal.delegation.DelegationView;
+import io.countersign.coordinator.internal.history.UsedFormats;
 import io.countersign.coordinator.internal.pause.PauseView;
 import io.countersign.coordinator.internal.status.PolicyDetails;
 import io.countersign.deploy.client.ApiException;
@@ -53,7 +55,8 @@ public record RingStatus(
     RunningBuilds running,
     List<PauseView> pauses,
     List<DeviceToken> deviceTokens,
-    Assessment assessment) {
+    Assessment assessment,
+    Protections protections) {
   /** What takes longer is shown as unknown, and left to {@code doctor}. */
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -80,6 +83,7 @@ public record RingStatus(
             session,
             folder,
             name -> name.equals(status.coordinator()) || !software.builds().isEmpty());
+    UsedFormats used = MixedFormats.used(session.api());
     return new RingStatus(
         session.ring(),
         status,
@@ -98,7 +102,8 @@ public record RingStatus(
                 session.api())
             .with(LocalFindings.of(folder, session.ring()))
             .with(new SeenTokens(folder).findings(facts))
-            .with(MixedFormats.find(session.ring(), session.api())));
+            .with(MixedFormats.of(session.ring(), used)),
+        Protections.of(facts, used.keys()));
   }
 
   public ObjectNode json() {
@@ -109,7 +114,8 @@ public record RingStatus(
             .putPOJO("deviceTokens", deviceTokens)
             .putPOJO("parties", assessment.parties())
             .putPOJO("findings", assessment.findings())
-            .putPOJO("plan", assessment.plan());
+            .putPOJO("plan", assessment.plan())
+            .putPOJO("lackingProtections", protections.lacking());
     return PolicyDetails.exist(ring)
         ? tree.putPOJO("locks", locks.shares())
             .putPOJO("delegations", delegations)

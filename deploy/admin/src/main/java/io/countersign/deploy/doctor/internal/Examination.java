@@ -32,10 +32,19 @@ import java.util.stream.Stream;
  * @param findings the ring's assessment, and what this machine knows of its standbys and services
  * @param hosted those of the findings that are about the units of a site's host, or its nodes'
  *     tokens
+ * @param lackingProtections those that the ring can get, if this machine's requester could ask it
  */
-public record Examination(Diagnosis machine, List<Finding> findings, List<Finding> hosted) {
+public record Examination(
+    Diagnosis machine,
+    List<Finding> findings,
+    List<Finding> hosted,
+    List<String> lackingProtections) {
   public Examination {
     findings = CurePlan.reconciled(findings);
+  }
+
+  public Examination(Diagnosis machine, List<Finding> findings, List<Finding> hosted) {
+    this(machine, findings, hosted, List.of());
   }
 
   /** Runs all checks. A failed check does not prevent the others. */
@@ -90,7 +99,11 @@ public record Examination(Diagnosis machine, List<Finding> findings, List<Findin
     if (!requester.parts().isEmpty()) {
       parts.add(Diagnoses.group("service", requester.parts()));
     }
-    return new Examination(Diagnoses.group(name, parts), joined(hosted, findings), hosted);
+    return new Examination(
+        Diagnoses.group(name, parts),
+        joined(hosted, findings),
+        hosted,
+        requester.lackingProtections());
   }
 
   /** Returns the problems of the nodes' tokens, by node. */

@@ -8,6 +8,7 @@ import io.countersign.admin.internal.survey.RingFacts;
 import io.countersign.coordinator.internal.assessment.Assessment;
 import io.countersign.coordinator.internal.assessment.Facts;
 import io.countersign.coordinator.internal.assessment.Finding;
+import io.countersign.coordinator.internal.assessment.Protections;
 import io.countersign.deploy.client.ApiClient;
 import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.ClientConfig;
@@ -27,15 +28,21 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
  * The checks of this machine's requester, and the assessment that it gives access to. Both are
  * empty if there is none.
  */
-record RequesterCheck(List<Diagnosis> parts, Assessment assessment) {
+record RequesterCheck(
+    List<Diagnosis> parts, Assessment assessment, List<String> lackingProtections) {
   /** Longer than the coordinator waits for a device or a validator. */
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  private RequesterCheck(List<Diagnosis> parts, Assessment assessment) {
+    this(parts, assessment, List.of());
+  }
 
   /** Spares the checks from verifying copies of the records that the requester has verified. */
   static VerifiedRecords knownRecords(RingFolder folder) {
@@ -83,9 +90,12 @@ record RequesterCheck(List<Diagnosis> parts, Assessment assessment) {
           parts.addAll(HeldKeysCheck.of(keys.ring()));
           Assessment found =
               Assessment.of(facts, new KnownSafeguards(folder, keys.ring()).tokens(facts));
-          return new RequesterCheck(
-              parts,
-              facts.reports().isPresent() ? UnfinishedChange.addTo(found, folder, api) : found);
+          return facts.reports().isEmpty()
+              ? new RequesterCheck(parts, found)
+              : new RequesterCheck(
+                  parts,
+                  UnfinishedChange.addTo(found, folder, api),
+                  Protections.of(facts, Map.of()).lacking());
         }
       }
     } catch (ConfigException e) {

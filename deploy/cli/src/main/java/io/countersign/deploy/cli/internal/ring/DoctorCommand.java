@@ -57,7 +57,8 @@ public final class DoctorCommand implements Callable<Integer> {
       Console.json(
           Json.read("diagnosis", Json.write(whole), ObjectNode.class)
               .putPOJO("findings", found.findings())
-              .putPOJO("plan", CurePlan.of(found.findings())));
+              .putPOJO("plan", CurePlan.of(found.findings()))
+              .putPOJO("lackingProtections", found.lackingProtections()));
     } else {
       boolean open =
           exit(whole.verdict()) == ExitCode.DONE
@@ -65,6 +66,7 @@ public final class DoctorCommand implements Callable<Integer> {
       Console.print(whole.subject() + ": " + (open ? "not fully checked" : word(whole)));
       List<String> lines = lines(found.machine(), all);
       lines.subList(1, lines.size()).forEach(Console::print);
+      ProtectionText.pointer(found.lackingProtections()).ifPresent(Console::print);
       FindingText.withPlan(found.findings()).forEach(Console::print);
     }
     return exit(whole.verdict()).code();

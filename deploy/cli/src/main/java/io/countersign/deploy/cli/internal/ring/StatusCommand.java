@@ -135,6 +135,7 @@ public final class StatusCommand implements PlainCommand {
           .coordinators()
           .forEach((name, state) -> Console.print("  %-14s %s".formatted(name, state)));
     }
+    ProtectionText.pointer(found.protections().lacking()).ifPresent(Console::print);
     findings(found).forEach(Console::print);
   }
 }
