@@ -32,7 +32,7 @@ join_sites() {
 set_up() {
   local first
   first=$(await 'ceremony table' ada 'countersign approve \K\w{64}')
-  on ada 'pkill -KILL -u user java'
+  pkill -KILL --ns "$(host_init ada)" --nslist pid --exact java
   wait "${running[$(output 'ceremony table' ada)]}" || true
   begin 'ceremony table' ada
   approve_first_record
