@@ -40,7 +40,7 @@ set_up() {
   approve_public_files
   follow 'countersign status'
   on user@ada 'countersign ring protections --format json' >"$work/protections"
-  [ -z "$(jq '.protections[] | select(.state | test("lacks|unknown"))' "$work/protections")" ] || fail "not every protection: $(cat "$work/protections")"
+  jq -e '[.protections[].state] | unique == ["choice", "has"]' "$work/protections" >/dev/null || fail "not every protection: $(cat "$work/protections")"
   count=$(count_until 'approve IDS')
   grep -q "It takes $count commands" "$guides/three-sites.md" || fail "the page does not say that it takes $count commands"
   stage "$count commands and two rounds of approvals have set up the ring"
@@ -80,24 +80,26 @@ check_release() (
   cp -r "$project"/{keys,signing.conf,ring.connection} .
   on user@ada 'cat vendor.pem' >root.pem
   sed -n '/^## Check/,$p' "$guides/sign-a-release-from-ci.md" >"$work/check.md"
-  PATH=$root/deploy/bin:$PATH GNUPGHOME=$work follow_page "$work/check.md"
+  unzip -q "$root"/deploy/target/countersign-client-*.zip
+  PATH=$(echo "$PWD"/countersign-client-*/bin):$PATH GNUPGHOME=$work follow_page "$work/check.md"
 )
 
 # The custodians open a stored backup, which lets the store's owner prune.
 prove_backup() {
-  local file fingerprint
+  local file fingerprint prove piece
   file=$(on par@vault 'ls par-????????-*.backup | tail -n 1')
   on par@vault "cat $file" | on user@ben "cat >$file"
   fingerprint=$(on user@ben "grep -oP 'record-0 = \"\K\w+' team.connection")
-  local prove="countersign backup verify $file --ask --card ben.card --fingerprint $fingerprint" pieces='' round
-  for round in 1 2; do
-    ! in_terminal ben "$prove $pieces" "$work/proof" || break
+  prove="countersign backup verify $file --ask --card ben.card --fingerprint $fingerprint"
+  # The first round opens the file, and the second the admin key's lock.
+  for piece in '' '--piece cy.piece'; do
+    ! in_terminal ben "$prove $piece" "$work/proof" || fail "Ben's card alone has opened the backup"
     send ben proof.request cy
-    in_terminal cy 'countersign backup release proof.request --card cy.card --force' "$work/released" || fail "round $round: $(cat "$work/proof" "$work/released")"
-    on user@cy 'cat cy.piece' | on user@ben "cat >$round.piece"
-    pieces+=" --piece $round.piece"
+    in_terminal cy 'countersign backup release proof.request --card cy.card' "$work/released" || fail "$(cat "$work/proof" "$work/released")"
+    send cy cy.piece ben
+    on user@cy 'rm cy.piece'
   done
-  in_terminal ben "$prove $pieces" "$work/proof" || fail "the proof: $(cat "$work/proof")"
+  in_terminal ben "$prove --piece cy.piece" "$work/proof" || fail "the proof: $(cat "$work/proof")"
   has_line 'countersign-store prune' "$work/proof" || fail "the proof allows no pruning: $(cat "$work/proof")"
 }
 

@@ -12,7 +12,7 @@ runner_place=()
 on_runner() (
   cd "$project" || exit
   umask 022
-  "${runner_place[@]}" env -i "PATH=$PATH" "HOME=$work/runner" "TMPDIR=$work/runner" LC_ALL=C.UTF-8 "COUNTERSIGN_JAVA_OPTS=$COUNTERSIGN_JAVA_OPTS" "$@" 2>&1 |
+  "${runner_place[@]}" env -i "PATH=$PATH" "HOME=$work/runner" "TMPDIR=$work/runner" LC_ALL=C.UTF-8 "COUNTERSIGN_JAVA_OPTS=${COUNTERSIGN_JAVA_OPTS:--XX:TieredStopAtLevel=1}" "$@" 2>&1 |
     tee -a "$work/jobs.log"
 )
 

@@ -5,8 +5,8 @@ NO_DEALER=1
 # Installs the package, and gives each site a token and an account in the store.
 prepare_hosts() {
   local host
-  page_read "$guides/protect-a-device.md"
   page_read <(sed -E "s,https://(github.com|downloads.example.org),$repository_host," "$guides/three-sites.md")
+  page_read "$guides/protect-a-device.md"
   install_once fra ams par ada ben cy dee runner
   for host in fra ams par; do install_softhsm $host; done
   follow usermod
