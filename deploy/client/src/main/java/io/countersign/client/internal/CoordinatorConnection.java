@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.http.PinnedOrigin;
 import io.countersign.client.internal.http.Proxies;
+import io.countersign.client.internal.http.ProxyAdvice;
 import io.countersign.client.internal.http.WebAnswer;
 import io.countersign.client.internal.http.WebClient;
 import io.countersign.deploy.config.internal.RecordFiles;
@@ -259,6 +260,8 @@ public final class CoordinatorConnection {
     // The HTTP client reports a refused connection as a closed channel.
     String message = root instanceof ClosedChannelException ? "no connection" : Causes.of(root);
     String reason = root instanceof TimeoutException ? "no answer in time" : message;
+    Optional<String> proxy =
+        ProxyAdvice.after(cause, URI.create(base)).map(step -> step + ". If it does, ");
     ClientException failure =
         new ClientException(
             "unreachable",
@@ -268,10 +271,12 @@ public final class CoordinatorConnection {
                 + " cannot be reached ("
                 + reason
                 + Proxies.SYSTEM.hint(base)
+                + "): "
+                + proxy.orElse(requester == null ? "check your network, and " : "")
                 + (requester == null
-                    ? "): check your network, and ask an administrator whether the ring runs and your"
+                    ? "ask an administrator whether the ring runs and your"
                         + " connection file is current"
-                    : "): run countersign doctor on its machine, or start a local ring with countersign up. If every coordinator is lost, see docs/operate/recovery.md"
+                    : "run countersign doctor on its machine, or start a local ring with countersign up. If every coordinator is lost, see docs/operate/recovery.md"
                         + refusalHint(cause, reason)));
     failure.initCause(cause);
     return failure;

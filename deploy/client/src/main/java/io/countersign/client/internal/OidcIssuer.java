@@ -3,6 +3,7 @@ package io.countersign.client.internal;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.http.Proxies;
+import io.countersign.client.internal.http.ProxyAdvice;
 import io.countersign.client.internal.http.Retries;
 import io.countersign.client.internal.http.WebAnswer;
 import io.countersign.client.internal.http.WebClient;
@@ -138,7 +139,12 @@ public final class OidcIssuer {
     try {
       answer = retries.of(() -> client.exchange(request, MAX_BYTES));
     } catch (IOException e) {
-      String cause = who + " cannot be reached: " + Causes.of(e) + hint;
+      String cause =
+          who
+              + " cannot be reached: "
+              + Causes.of(e)
+              + hint
+              + ProxyAdvice.after(e, request.uri()).map(step -> "; " + step).orElse("");
       throw Retries.isTransient(e) ? new Outage(cause) : new IOException(cause);
     }
     if (answer.status() != OK) {

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.http.Proxies;
+import io.countersign.client.internal.http.ProxyAdvice;
 import io.countersign.client.internal.http.WebClient;
 import io.countersign.protocol.evidence.Json;
 import java.io.ByteArrayOutputStream;
@@ -60,10 +61,13 @@ final class Transport {
       throw new ClientException(
           "unreachable",
           0,
-          "the service at https://%s cannot be reached (%s): check that it runs, and that its"
+          "the service at https://%s cannot be reached (%s): %scheck that it runs, and that its"
                   .formatted(
                       request.uri().getAuthority(),
-                      reason(e) + Proxies.SYSTEM.hint(request.uri().toString()))
+                      reason(e) + Proxies.SYSTEM.hint(request.uri().toString()),
+                      ProxyAdvice.after(e, request.uri())
+                          .map(step -> step + ". As for the service, ")
+                          .orElse(""))
               + " certificate is trusted");
     } finally {
       body.close();

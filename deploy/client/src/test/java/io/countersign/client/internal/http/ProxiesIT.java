@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.client.internal.CoordinatorConnection;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -21,6 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -117,6 +119,7 @@ class ProxiesIT {
             "GET http://a.invalid/x HTTP/1.1",
             "GET http://a.invalid/x HTTP/1.1",
             "CONNECT a.invalid:7443 HTTP/1.1",
+            "CONNECT a.invalid:7443 HTTP/1.1",
             "CONNECT a.invalid:7443 HTTP/1.1");
   }
 
@@ -160,6 +163,20 @@ class ProxiesIT {
       assertThatThrownBy(() -> refused.excerpt(tls)).isInstanceOf(ProxyException.class);
       assertThatThrownBy(() -> refused.sendAsync(tls, HttpResponse.BodyHandlers.discarding()).get())
           .hasCauseInstanceOf(ProxyException.class);
+
+      requireBlamed(arguments[0], "403");
+      // Java's own setting wins over the variable, and has no login.
+      System.setProperty("https.proxyHost", "localhost");
+      System.setProperty("https.proxyPort", arguments[0].split(":", 2)[1]);
+      requireBlamed(arguments[0], "407");
+    }
+
+    private static void requireBlamed(String proxy, String status) throws Exception {
+      var ring = new CoordinatorConnection("c", "a.invalid:7443", SSLContext.getDefault());
+      assertThatThrownBy(() -> ring.send("/x", LONG, HttpRequest.Builder::GET))
+          .hasMessageContainingAll(
+              status, "check that the proxy " + proxy, "CONNECT to a.invalid:7443")
+          .hasMessageNotContaining("your network");
     }
   }
 }
