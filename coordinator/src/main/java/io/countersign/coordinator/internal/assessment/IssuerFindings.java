@@ -4,6 +4,7 @@ import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.oidc.HandPinning;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,12 +22,12 @@ public final class IssuerFindings {
   public record Issuer(
       String requester, OidcIdentity pinned, Observed<Map<String, String>> published) {}
 
-  /** Returns the identities of the requesters in force, by name. */
+  /** Returns the identities of the requesters in force whose issuers may be asked, by name. */
   public static Map<String, OidcIdentity> identities(Ring ring) {
     Map<String, OidcIdentity> all = new TreeMap<>();
     for (AccessPolicy.Requester requester : ring.policy().requesters()) {
       OidcIdentity identity = requester.oidc();
-      if (identity != null && !ring.revokes(requester.name())) {
+      if (identity != null && !ring.revokes(requester.name()) && !HandPinning.isMarked(identity)) {
         all.put(requester.name(), identity);
       }
     }
@@ -45,7 +46,7 @@ public final class IssuerFindings {
               FindingCause.ISSUER_KEYS_UNKNOWN,
               subject,
               State.UNKNOWN,
-              "its OIDC issuer's keys were not compared with the pinned ones (%s)"
+              "its OIDC issuer's keys were not compared with the pinned ones (%s). If it can never be asked, repeat 'countersign member add-requester' with --oidc-keys FILE --oidc-pinned-by-hand"
                   .formatted(one.published().why())));
     }
     Map<String, String> published = one.published().value().get();

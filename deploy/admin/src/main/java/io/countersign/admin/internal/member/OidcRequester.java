@@ -13,12 +13,15 @@ import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.oidc.HandPinning;
 import io.countersign.protocol.evidence.internal.oidc.JobCredential;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
 import io.countersign.protocol.internal.record.Safeguards;
+import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,12 +34,14 @@ import java.util.TreeMap;
  *
  * @param claims each as {@code NAME=VALUE}
  * @param keyFile the issuer's JWK Set; absent to fetch it
+ * @param byHand whether nobody is to ask the issuer for its keys; absent to leave that as it is
  * @param bindKey whether a token must name the job's temporary key; absent for the default
  */
 public record OidcRequester(
     String name,
     String issuer,
     Optional<Path> keyFile,
+    Optional<Boolean> byHand,
     List<String> claims,
     Optional<Boolean> bindKey,
     String person,
@@ -68,28 +73,43 @@ public record OidcRequester(
     RingChange unused = change(change, ring, identity(ring));
   }
 
-  private OidcIdentity identity(Ring ring) throws IOException, InterruptedException {
+  OidcIdentity identity(Ring ring) throws IOException, InterruptedException {
     require(
         Name.isValid(name),
         "with --oidc-issuer, give the requester's name: 1 to 32 of a-z, 0-9 and '-'");
     require(OidcIssuer.isSecure(issuer), "--oidc-issuer must be an https:// URL");
     Map<String, String> required = required(ring);
-    return new OidcIdentity(issuer, issuerKeys(), required);
+    Optional<OidcIdentity> marked =
+        JobRequests.identity(ring.policy(), name)
+            .filter(old -> old.issuer().equals(issuer) && HandPinning.isMarked(old));
+    boolean mark = byHand.orElse(marked.isPresent());
+    if (mark && keyFile.isEmpty()) {
+      require(marked.isPresent(), "--oidc-pinned-by-hand needs the keys: add --oidc-keys FILE");
+      return new OidcIdentity(issuer, marked.orElseThrow().keys(), required);
+    }
+    return new OidcIdentity(issuer, HandPinning.keys(issuerKeys(), mark), required);
   }
 
   public ChangeResult apply(RingUpdater updater) throws IOException, InterruptedException {
     OidcIdentity identity = identity(updater.ring());
     Octets genesis = updater.ring().genesis();
     boolean binds = JobCredential.bindsKey(identity, genesis);
+    List<String> notes =
+        new ArrayList<>(
+            binds
+                ? List.of(
+                    "Its jobs must fetch their tokens themselves, as on GitHub Actions."
+                        + (Feature.SAFE_DEFAULTS.in(updater.ring().formatVersion())
+                            ? ""
+                            : " Clients and nodes of release 0.3.0 refuse them."))
+                : unboundWarning(issuer));
+    if (HandPinning.isMarked(identity)) {
+      notes.add(
+          "Its issuer's keys are pinned by hand, so nothing reports new or withdrawn ones. When they change, repeat this command with --oidc-keys FILE.");
+    }
     return updater.apply(
         ring -> change(RingChange.of(ring), ring, identity),
-        binds
-            ? List.of(
-                "Its jobs must fetch their tokens themselves, as on GitHub Actions."
-                    + (Feature.SAFE_DEFAULTS.in(updater.ring().formatVersion())
-                        ? ""
-                        : " Clients and nodes of release 0.3.0 refuse them."))
-            : unboundWarning(issuer),
+        notes,
         "requester %s accepts tokens with the audience %s%s"
             .formatted(
                 name, JobCredential.audience(genesis), binds ? ":HASH-OF-THE-JOB'S-KEY" : ""));
@@ -117,6 +137,14 @@ public record OidcRequester(
               + keyFile.map(Path::toString).orElse(issuer)
               + ": "
               + e.getMessage());
+    } catch (IOException e) {
+      if (keyFile.isPresent()) {
+        throw e;
+      }
+      throw new IOException(
+          Causes.of(e)
+              + ". If this machine cannot ask the issuer, give its keys with --oidc-keys FILE. If none can, also add --oidc-pinned-by-hand",
+          e);
     }
   }
 

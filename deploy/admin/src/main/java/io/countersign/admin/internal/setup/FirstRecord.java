@@ -55,6 +55,7 @@ record FirstRecord(SetupBlock setup) {
         RecommendedRing.CI_REQUESTER,
         ci.issuer(),
         Optional.empty(),
+        Optional.empty(),
         claims,
         Optional.of(ci.system() == SetupBlock.CiSystem.GITHUB),
         "",

@@ -27,6 +27,7 @@ class OidcRequesterTest {
                     MockIssuer.REQUESTER,
                     issuer.identity().issuer(),
                     Optional.empty(),
+                    Optional.empty(),
                     claims,
                     bind,
                     "",
@@ -54,7 +55,15 @@ class OidcRequesterTest {
     String github = "https://token.actions.githubusercontent.com";
     BiFunction<String, Optional<Boolean>, Map<String, String>> required =
         (issuer, bind) ->
-            new OidcRequester("ci", issuer, Optional.empty(), List.of("sub=a"), bind, "", List.of())
+            new OidcRequester(
+                    "ci",
+                    issuer,
+                    Optional.empty(),
+                    Optional.empty(),
+                    List.of("sub=a"),
+                    bind,
+                    "",
+                    List.of())
                 .required(ring);
     assertThat(required.apply(github, Optional.empty())).containsOnlyKeys("sub");
 

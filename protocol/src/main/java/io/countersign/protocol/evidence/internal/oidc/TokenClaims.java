@@ -145,7 +145,7 @@ public final class TokenClaims {
   EvidenceException unpinned() {
     return new EvidenceException(
         "oidc:key",
-        "the token (issuer '%s', key '%s') is not signed by a key that the ring pins. If the issuer has new keys, repeat 'countersign member add-requester NAME --oidc-issuer URL'"
+        "the token (issuer '%s', key '%s') is not signed by a key that the ring pins. If the issuer has new keys, repeat 'countersign member add-requester NAME --oidc-issuer URL', with --oidc-keys FILE if they are pinned by hand"
             .formatted(Name.printable(text("iss")), Name.printable(keyId)));
   }
 

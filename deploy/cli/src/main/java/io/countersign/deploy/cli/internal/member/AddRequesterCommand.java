@@ -84,6 +84,13 @@ public final class AddRequesterCommand implements Callable<Integer> {
   private Optional<Path> issuerKeys = Optional.empty();
 
   @Option(
+      names = "--oidc-pinned-by-hand",
+      negatable = true,
+      description =
+          "With --oidc-keys, for an issuer that cannot be asked: status, doctor and the coordinator then do not compare its keys.")
+  private Optional<Boolean> byHand = Optional.empty();
+
+  @Option(
       names = "--oidc-bind-key",
       negatable = true,
       description =
@@ -93,7 +100,11 @@ public final class AddRequesterCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (!issuer.isEmpty() || !claims.isEmpty() || issuerKeys.isPresent() || bindKey.isPresent()) {
+    if (!issuer.isEmpty()
+        || !claims.isEmpty()
+        || issuerKeys.isPresent()
+        || byHand.isPresent()
+        || bindKey.isPresent()) {
       if (issuer.isEmpty() || handover.isLocal() || into != null) {
         throw new CommandFailure(
             ExitCode.LOCAL,
@@ -101,7 +112,7 @@ public final class AddRequesterCommand implements Callable<Integer> {
       }
       try (RingUpdater updater = change.open(options)) {
         return options.report(
-            new OidcRequester(file, issuer, issuerKeys, claims, bindKey, person, keys)
+            new OidcRequester(file, issuer, issuerKeys, byHand, claims, bindKey, person, keys)
                 .apply(updater));
       }
     }
