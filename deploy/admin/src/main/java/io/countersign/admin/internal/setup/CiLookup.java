@@ -13,42 +13,29 @@ import io.countersign.deploy.config.internal.SetupBlock.CiSystem;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
-import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
-import java.io.InputStream;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 
 /**
  * Finds a repository's CI system, issuer and id from its address, and the hash of the client
- * archive that its jobs download. It calls only the hosts that the team has named, without
- * credentials.
+ * archive that its jobs download. It calls the hosts that the team has named, without credentials.
  */
 public record CiLookup(Listener listener) {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
   private static final int OK = 200;
   private static final int MAX_ANSWER = 1 << 20;
-  private static final long MAX_ARCHIVE = 512L << 20;
-  private static final String ARCHIVE = "countersign-client-";
 
   /** The address of a repository. */
   record Repository(String origin, String host, String path) {
@@ -62,7 +49,7 @@ public record CiLookup(Listener listener) {
               .replaceFirst("^(?![a-z]+://)", "https://")
               .replaceFirst("(\\.git)?/*$", "");
       URI uri = SetupBlock.isPlainUrl(url) ? URI.create(url) : URI.create("");
-      if (uri.getUserInfo() != null || !uri.getPath().matches("(/\\w[\\w.-]*)(/[\\w.][\\w.-]*)+")) {
+      if (!uri.getPath().matches("(/\\w[\\w.-]*)(/[\\w.][\\w.-]*)+")) {
         throw mistake(
             "that is no repository's address: write it as https://github.com/OWNER/NAME, without a password");
       }
@@ -149,7 +136,7 @@ public record CiLookup(Listener listener) {
         number,
         issuer.orElse(repository.issuer(system)),
         client.strip(),
-        hashOfClient(client.strip()));
+        ClientArchive.hash(client.strip(), TIMEOUT));
   }
 
   /** Checks the issuer and the id of a ring file, which may have been edited. */
@@ -225,47 +212,6 @@ public record CiLookup(Listener listener) {
           .filter(SetupBlock::isRepositoryId);
     } catch (IOException | EvidenceException notShown) {
       return Optional.empty();
-    }
-  }
-
-  private static String hashOfClient(String url) throws InterruptedException {
-    String version =
-        Objects.requireNonNullElse(CiLookup.class.getPackage().getImplementationVersion(), "");
-    String advice = ": give --client the https:// address of " + ARCHIVE + version + ".zip";
-    if (!SetupBlock.isPlainUrl(url)) {
-      throw mistake("jobs download the client archive" + advice);
-    }
-    try {
-      HttpResponse<InputStream> answer =
-          web().send(request(url), HttpResponse.BodyHandlers.ofInputStream());
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      try (InputStream body = new DigestInputStream(answer.body(), digest);
-          ZipInputStream zip = new ZipInputStream(body)) {
-        if (answer.statusCode() != OK) {
-          throw new IOException("HTTP status " + answer.statusCode());
-        }
-        ZipEntry first = zip.getNextEntry();
-        if (first == null || !first.getName().startsWith(ARCHIVE + version)) {
-          throw mistake(url + " is not this release's client archive" + advice);
-        }
-        drain(body);
-      }
-      return HexFormat.of().formatHex(digest.digest());
-    } catch (IOException | IllegalArgumentException e) {
-      throw mistake("cannot download %s (%s)%s".formatted(url, Causes.of(e), advice));
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every JDK has SHA-256", e);
-    }
-  }
-
-  private static void drain(InputStream body) throws IOException {
-    byte[] block = new byte[1 << 16];
-    long size = 0;
-    for (int read = body.read(block); read >= 0; read = body.read(block)) {
-      size += read;
-      if (size > MAX_ARCHIVE) {
-        throw new IOException("it is larger than 512 MiB");
-      }
     }
   }
 

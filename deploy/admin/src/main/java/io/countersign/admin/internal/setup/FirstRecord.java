@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.setup;
 
+import io.countersign.admin.Listener;
 import io.countersign.admin.internal.backup.BackupPlan;
 import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.RingUpdater;
@@ -18,19 +19,37 @@ import java.util.Set;
 
 /**
  * The one record with all that record 0 cannot hold: the CI requester, renewing backups and
- * reminders to refresh. It adds only what is missing, so a repeated set-up undoes no later change.
+ * reminders to refresh. It adds only what is missing, and never a requester that was revoked.
  */
 record FirstRecord(SetupBlock setup) {
+
+  /** Checks the parts that the ring still lacks, since the ring file may have been edited. */
+  void review(Ring ring, Listener listener) throws InterruptedException {
+    if (addsRequester(ring)) {
+      new CiLookup(listener).check(setup.ci().orElseThrow());
+    }
+    if (!unsaved(ring).isEmpty()) {
+      SetupReview.outsiders(setup, ring.policy()).forEach(listener::progress);
+    }
+  }
+
+  private boolean addsRequester(Ring ring) {
+    return setup.ci().isPresent() && ring.party(RecommendedRing.CI_REQUESTER).isEmpty();
+  }
 
   /**
    * @param keys those that CI jobs may use
    */
   ChangeResult apply(RingUpdater updater, List<String> keys)
       throws IOException, InterruptedException {
-    Ring ring = updater.ring();
+    RingChange change = change(updater.ring(), keys);
+    return updater.apply(current -> change, "the ring is set up");
+  }
+
+  RingChange change(Ring ring, List<String> keys) throws IOException, InterruptedException {
     RingChange change = RingChange.of(ring);
-    if (setup.ci().isPresent() && ring.party(RecommendedRing.CI_REQUESTER).isEmpty()) {
-      requester(setup.ci().get(), keys).addTo(change, ring);
+    if (addsRequester(ring)) {
+      requester(setup.ci().orElseThrow(), keys).addTo(change, ring);
     }
     backups(ring).forEach(copy -> change.custody(custody -> custody.with(copy)));
     for (Ring.KeySet key : ring.keys()) {
@@ -42,7 +61,7 @@ record FirstRecord(SetupBlock setup) {
                         key.name(), all.unlock(key.name()), setup.refresh().toSeconds())));
       }
     }
-    return updater.apply(current -> change, "the ring is set up");
+    return change;
   }
 
   static OidcRequester requester(SetupBlock.Ci ci, List<String> keys) {
@@ -63,18 +82,21 @@ record FirstRecord(SetupBlock setup) {
   }
 
   /** Requesters get no backup, because any person's card can replace one. */
+  private static List<String> unsaved(Ring ring) {
+    return ring.parties().stream()
+        .filter(party -> !party.revoked())
+        .filter(party -> !Set.of(Role.REQUESTER, Role.SATELLITE).contains(party.role()))
+        .map(Ring.Party::name)
+        .filter(name -> ring.policy().custody().copiesOf(name).isEmpty())
+        .toList();
+  }
+
   private List<Custody.Copy> backups(Ring ring) throws IOException {
-    List<String> nodes =
-        ring.parties().stream()
-            .filter(party -> !party.revoked())
-            .filter(party -> !Set.of(Role.REQUESTER, Role.SATELLITE).contains(party.role()))
-            .map(Ring.Party::name)
-            .filter(name -> ring.policy().custody().copiesOf(name).isEmpty())
-            .toList();
+    List<String> nodes = unsaved(ring);
     if (nodes.isEmpty() || setup.custodians().isEmpty()) {
       return List.of();
     }
-    // The team has compared the words of outside custodians before the ceremony.
+    // The review has shown the words of outside custodians.
     return new BackupPlan(
             nodes,
             setup.custodians(),

@@ -22,7 +22,6 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -49,10 +48,15 @@ record KeyFiles(RingFolder folder, ProjectFiles files, Listener listener) {
       for (var entry : keys.entrySet()) {
         FormatGroup group = entry.getKey();
         Ring.KeySet key = session.key(entry.getValue());
-        if (key.record().imported()) {
+        String name = ProjectFiles.publicFile(group, key.name());
+        boolean isCertified =
+            group == FormatGroup.CMS && files.has(ProjectFiles.certificate(key.name()));
+        // The published file may be gone by the time that a finished set-up is repeated.
+        if (key.record().imported()
+            && !isCertified
+            && !(group == FormatGroup.OPENPGP && files.has(name))) {
           takePublished(session, group, key);
         }
-        String name = ProjectFiles.publicFile(group, key.name());
         if (group == FormatGroup.OPENPGP && !files.has(name)) {
           certify(session, key, name, end.remaining()).ifPresent(asked::add);
         } else if (group == FormatGroup.CMS
@@ -81,16 +85,11 @@ record KeyFiles(RingFolder folder, ProjectFiles files, Listener listener) {
           Reason.LOCAL,
           "the imported key %s is not the one in %s: correct setup.published in the ring file, or add the right key with 'countersign key add'"
               .formatted(key.name(), published.file()));
-    } else if (group == FormatGroup.CMS && isCertificate(published.file())) {
-      files.add(ProjectFiles.certificate(key.name()), published.content());
-    }
-  }
-
-  private static boolean isCertificate(Path file) {
-    try {
-      return !CertificateAuthority.readCertificates(file).isEmpty();
-    } catch (IOException | IllegalArgumentException bareKey) {
-      return false;
+    } else if (group == FormatGroup.CMS) {
+      Optional<String> chain = published.chain();
+      if (chain.isPresent()) {
+        files.add(ProjectFiles.certificate(key.name()), chain.get());
+      }
     }
   }
 

@@ -55,23 +55,27 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
    * @param genesis empty for a ring that does not exist yet
    */
   public void requireFreeFor(Optional<Octets> genesis) throws IOException {
-    Optional<Path> foreign;
-    if (has(CONNECTION)) {
-      foreign =
-          Optional.of(path(CONNECTION))
-              .filter(file -> !genesis.equals(Optional.of(ConnectionFile.read(file).genesis())));
-    } else {
-      foreign =
-          setup.groups().stream()
-              .map(group -> path(publicFile(group, RecommendedRing.keyName(group))))
-              .filter(Files::exists)
-              .findFirst();
+    if (has(CONNECTION)
+        && genesis.equals(Optional.of(ConnectionFile.read(path(CONNECTION)).genesis()))) {
+      return;
     }
-    if (foreign.isPresent()) {
+    List<String> names = new ArrayList<>(List.of(CONNECTION));
+    for (FormatGroup group : setup.groups()) {
+      String key = RecommendedRing.keyName(group);
+      names.add(publicFile(group, key));
+      if (group == FormatGroup.CMS) {
+        names.add(certificate(key));
+      }
+    }
+    // GitLab's pipeline names the ring, as its tokens' audience.
+    setup.ci().map(Workflows::path).ifPresent(names::add);
+    List<String> foreign =
+        names.stream().filter(this::has).map(name -> path(name).toString()).toList();
+    if (!foreign.isEmpty()) {
       throw new AdminException(
           Reason.LOCAL,
-          "%s is not of this ring: move it and %s away, or work in another directory"
-              .formatted(foreign.get(), path(KEYS)));
+          "these files may be of another ring, since %s does not name this one: %s. Move them away, or work in another directory"
+              .formatted(path(CONNECTION), String.join(", ", foreign)));
     }
   }
 

@@ -3,17 +3,22 @@ package io.countersign.admin.internal.setup;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.PublicKeyFile;
+import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.PublicKey;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** The file by which a team's users know the key that it brings into a new ring. */
 public record PublishedKey(Path file, Octets content) {
@@ -24,11 +29,29 @@ public record PublishedKey(Path file, Octets content) {
     if (content.length > MAX_BYTES) {
       throw new AdminException(Reason.LOCAL, file + " is larger than 1 MiB: export only this key");
     }
+    if (new String(content, StandardCharsets.ISO_8859_1).contains("PRIVATE KEY")) {
+      throw new AdminException(
+          Reason.LOCAL,
+          file + " holds a private key: give a file with only the public key or the certificates");
+    }
     return new PublishedKey(file, Octets.of(content));
   }
 
   boolean isOpenPgp() {
     return PublicKeyFile.isOpenPgp(content.toByteArray());
+  }
+
+  /** Returns the file's certificates as PEM, without anything else that it holds. */
+  Optional<String> chain() {
+    try {
+      StringBuilder text = new StringBuilder();
+      for (X509Certificate one : CertificateAuthority.readCertificates(file)) {
+        text.append(PublicKeyFile.pem("CERTIFICATE", one.getEncoded()));
+      }
+      return Optional.of(text.toString()).filter(pem -> !pem.isEmpty());
+    } catch (IOException | IllegalArgumentException | CertificateEncodingException bareKey) {
+      return Optional.empty();
+    }
   }
 
   /** Returns the keys in the file that sign. */

@@ -10,6 +10,7 @@ import io.countersign.protocol.ceremony.PlanKey;
 import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Enrolment;
+import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.FileLimits;
@@ -128,17 +129,23 @@ public record SetupReview(Plan plan, SetupBlock setup) {
                 plan.keys().stream().mapToInt(PlanKey::threshold).min().orElseThrow(),
                 open.isEmpty() ? "any key" : String.join(", ", open),
                 open.isEmpty() ? ", if enough approvers' cards help" : ""));
-    cards.stream()
-        .filter(card -> policy().person(card.name()).isEmpty())
-        .forEach(
-            card ->
-                lines.add(
-                    "  have %s read the words of their card to you: %s"
-                        .formatted(card.name(), EnrolmentFile.words(card))));
+    lines.addAll(outsiders(setup, policy()));
     if (cards.size() == RecommendedRing.CUSTODIANS_NEEDED) {
       lines.add("  if one of them loses their card, no backup opens: name a third");
     }
     return lines;
+  }
+
+  /** Returns a line with the words of each custodian who is none of the ring's people. */
+  static List<String> outsiders(SetupBlock setup, AccessPolicy policy) {
+    return setup.custodians().stream()
+        .filter(one -> !Name.isValid(one))
+        .map(file -> SetupBlock.card(file, policy))
+        .map(
+            card ->
+                "  have %s read the words of their card to you: %s"
+                    .formatted(card.name(), EnrolmentFile.words(card)))
+        .toList();
   }
 
   private List<String> warnings() {

@@ -58,15 +58,44 @@ public record SetupRun(
     List<Asked> ask(Duration wait, Listener listener) throws IOException, InterruptedException;
   }
 
-  /** Returns true if a ring has a key for each of these formats. */
-  public static boolean fits(SetupBlock setup, Ring ring) {
-    return setup.groups().stream()
-        .allMatch(group -> SetupBlock.keyOf(group, ring.policy()).isPresent());
+  /** Returns the key of each group of formats, which a ring that has changed may lack. */
+  static Map<FormatGroup, String> keys(SetupBlock setup, Ring ring) {
+    Map<FormatGroup, String> keys = new LinkedHashMap<>();
+    for (FormatGroup group : setup.groups()) {
+      keys.put(
+          group,
+          SetupBlock.keysOf(group, ring.policy())
+              .filter(name -> ring.key(name).filter(key -> !key.deleted()).isPresent())
+              .findFirst()
+              .orElseThrow(
+                  () ->
+                      new AdminException(
+                          Reason.LOCAL,
+                          "ring %s exists, and has no key that is limited to %s: leave out its formats, or add one with 'countersign key add NAME --as %<s'%s"
+                              .formatted(
+                                  ring.name(),
+                                  group.label(),
+                                  setup.custodians().isEmpty()
+                                      ? ". For a trial, name a new ring with --ring"
+                                      : ""))));
+    }
+    return keys;
+  }
+
+  /** Returns true for a ring of {@code up}. A site's host may have nodes beside a requester too. */
+  private boolean isOnOneMachine() {
+    return files.setup().custodians().isEmpty();
   }
 
   public Outcome run() throws IOException, InterruptedException {
-    Map<FormatGroup, String> keys = begin();
+    SetupReview.requirePublisher(files.setup());
+    begin();
     FirstRecord record = new FirstRecord(files.setup());
+    Map<FormatGroup, String> keys;
+    try (Session session = Session.current(folder, listener)) {
+      keys = keys(files.setup(), session.ring());
+      record.review(session.ring(), listener);
+    }
     Outcome outcome =
         round(
             "the first record",
@@ -94,8 +123,8 @@ public record SetupRun(
     return outcome;
   }
 
-  /** Writes the people's connection file, waits for the nodes, and returns each group's key. */
-  private Map<FormatGroup, String> begin() throws IOException, InterruptedException {
+  /** Writes the people's connection file, and waits for the nodes. */
+  private void begin() throws IOException, InterruptedException {
     try (Session session = Session.open(folder)) {
       Ring ring = session.ring();
       files.requireFreeFor(Optional.of(ring.genesis()));
@@ -105,16 +134,11 @@ public record SetupRun(
         OutputFile.of(connection.toString(), OutputFile.Existing.KEEP, List.of())
             .write(Octets.of(own.text().getBytes(StandardCharsets.UTF_8)));
       }
-      if (folder.nodeNames().isEmpty()) {
+      if (!isOnOneMachine()) {
         listener.progress(
             "Give each person this public file, with which their card connects: " + connection);
         awaitSites(session);
       }
-      Map<FormatGroup, String> keys = new LinkedHashMap<>();
-      for (FormatGroup group : files.setup().groups()) {
-        keys.put(group, SetupBlock.keyOf(group, ring.policy()).orElseThrow());
-      }
-      return keys;
     }
   }
 
@@ -129,17 +153,22 @@ public record SetupRun(
     }
   }
 
-  /** Files a round's requests, tells the people, and waits for them. */
   private Outcome round(String subject, Round round) throws IOException, InterruptedException {
-    List<Asked> filed = round.ask(Duration.ZERO, Listener.SILENT);
-    List<String> open =
-        filed.stream().filter(one -> one.outcome().isUnfinished()).map(Asked::id).toList();
-    Outcome outcome = worst(filed);
+    Outcome outcome = askAndWait(subject, round);
     if (outcome == Outcome.REFUSED) {
       listener.progress(
           "a request for %s was refused or has expired: repeat this command to ask again"
               .formatted(subject));
     }
+    return outcome;
+  }
+
+  /** Files a round's requests, tells the people, and waits for them. */
+  private Outcome askAndWait(String subject, Round round) throws IOException, InterruptedException {
+    List<Asked> filed = round.ask(Duration.ZERO, Listener.SILENT);
+    List<String> open =
+        filed.stream().filter(one -> one.outcome().isUnfinished()).map(Asked::id).toList();
+    Outcome outcome = worst(filed);
     if (!outcome.isUnfinished()) {
       return outcome;
     }
@@ -152,8 +181,7 @@ public record SetupRun(
     listener.progress(
         "  countersign approve %s --card CARD --connection %s"
             .formatted(
-                String.join(" ", open),
-                folder.nodeNames().isEmpty() ? connection.getFileName() : connection));
+                String.join(" ", open), isOnOneMachine() ? connection : connection.getFileName()));
     return worst(round.ask(patience, listener));
   }
 
@@ -169,7 +197,7 @@ public record SetupRun(
   private void end(Session session, ConnectionFile current, Map<FormatGroup, String> keys)
       throws IOException, InterruptedException {
     String code = keys.get(FormatGroup.CMS);
-    boolean isLocal = !folder.nodeNames().isEmpty();
+    boolean isLocal = isOnOneMachine();
     if (isLocal && code != null && !files.has(ProjectFiles.certificate(code))) {
       TrialSetup.certify(session.key(code), files);
       listener.progress(

@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.internal.limits.FileLimits;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
@@ -105,12 +106,16 @@ public record SetupBlock(
     return groups(formats);
   }
 
-  /** Returns the first key that is limited to a group. */
-  public static Optional<String> keyOf(FormatGroup group, AccessPolicy policy) {
+  /** Returns the keys that are limited to a group. */
+  public static Stream<String> keysOf(FormatGroup group, AccessPolicy policy) {
     return policy.limits().stream()
         .filter(one -> FileLimits.of(one).filter(files -> files.group() == group).isPresent())
-        .map(AccessPolicy.Limits::name)
-        .findFirst();
+        .map(AccessPolicy.Limits::name);
+  }
+
+  /** Returns the key that serves a group in a new ring. */
+  public static Optional<String> keyOf(FormatGroup group, AccessPolicy policy) {
+    return keysOf(group, policy).findFirst();
   }
 
   /** Reads the block of a ring file that has been checked, if it has one. */
@@ -175,7 +180,8 @@ public record SetupBlock(
       problems.add("setup.ci.repository-id must be the repository's number");
     }
     if (!isPlainUrl(ci.repository()) || !isPlainUrl(ci.issuer()) || !isPlainUrl(ci.client())) {
-      problems.add("setup.ci: repository, issuer and client must be https:// URLs without a '$'");
+      problems.add(
+          "setup.ci: repository, issuer and client must be https:// URLs in ASCII, without a password or a '$'");
     }
     if (!ci.clientSha256().matches("[0-9a-f]{64}")) {
       problems.add("setup.ci.client-sha256 must be 64 hex digits");
@@ -187,9 +193,14 @@ public record SetupBlock(
     return text.matches("[1-9][0-9]{0,17}");
   }
 
-  /** Returns true for a secure URL in which no CI system would expand a variable. */
+  /**
+   * Returns true for a secure URL that can be shown and committed: it has only visible ASCII
+   * characters, no password, and nothing that a CI system would expand.
+   */
   public static boolean isPlainUrl(String url) {
-    return OidcIssuer.isSecure(url) && !url.contains("$");
+    return url.matches("[!-~&&[^$]]+")
+        && OidcIssuer.isSecure(url)
+        && URI.create(url).getRawUserInfo() == null;
   }
 
   /** Adds the ways in which the block does not fit the rest of its file. */

@@ -28,12 +28,14 @@ import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -99,16 +101,17 @@ final class CeremonyTableCommand implements Callable<Integer> {
     if (setup.isPresent() && plans.isFinished(fresh)) {
       return setUp(fresh, setup.get());
     }
-    if (setup.isPresent()) {
+    // If the ring's directory exists, the ceremony has ended, or is refused below.
+    if (setup.isPresent() && Files.notExists(RingFolder.of(home, fresh.ring()).path())) {
       check(fresh, setup.get());
     }
     Plan plan = plans.of(file);
-    LocalSeats own =
-        LocalSeats.named(
-            plan,
-            seats.isEmpty() && setup.isPresent()
-                ? List.of(plan.seats(Role.REQUESTER).get(0).name())
-                : seats);
+    // The set-up asks as the first requester, so that seat must be here.
+    Stream<String> asking =
+        setup.stream()
+            .map(any -> plan.seats(Role.REQUESTER).get(0).name())
+            .filter(one -> !seats.contains(one));
+    LocalSeats own = LocalSeats.named(plan, Stream.concat(asking, seats.stream()).toList());
     Optional<Fault> fault =
         new Table(home, own, at, clock, Console::say)
             .run(

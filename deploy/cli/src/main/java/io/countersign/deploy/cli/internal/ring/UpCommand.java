@@ -83,6 +83,7 @@ public final class UpCommand implements Callable<Integer> {
           "--split",
           "--coordinators",
           "--record-version",
+          "--unlock",
           "--people");
 
   @SuppressWarnings("NullAway.Init") // Picocli injects it.
@@ -181,7 +182,7 @@ public final class UpCommand implements Callable<Integer> {
         ImportedCertificates.send(
             session, session.ring().keys().stream().map(Ring.KeySet::name).toList(), Console::say);
       }
-      int exit = project.isPresent() ? setUp(project.get(), session.ring()) : ExitCode.DONE.code();
+      int exit = project.isPresent() ? setUp(project.get()) : ExitCode.DONE.code();
       next.forEach(Console::say);
       if (exit == ExitCode.DONE.code()) {
         exit = provideService(created);
@@ -217,13 +218,7 @@ public final class UpCommand implements Callable<Integer> {
     return Optional.of(files);
   }
 
-  private int setUp(ProjectFiles files, Ring ring) throws IOException, InterruptedException {
-    if (!SetupRun.fits(files.setup(), ring)) {
-      throw new CommandFailure(
-          ExitCode.LOCAL,
-          "ring %s exists, and lacks a key for one of these formats: name a new ring with --ring, or see 'countersign ring protections'"
-              .formatted(ring.name()));
-    }
+  private int setUp(ProjectFiles files) throws IOException, InterruptedException {
     Optional<TrialSetup> trial =
         Optional.of(TrialCards.of(options.home(), options.ring()))
             .filter(cards -> people.settings().getsTrialCards() && Files.exists(cards.folder()))
