@@ -301,10 +301,23 @@ class CurePlanIT {
         .startsWith("key unlock main")
         .containsOnlyOnce("key unlock main")
         .anyMatch(line -> line.endsWith("--renew"));
-    SITES.forEach(one -> reports.lock(one, LockState.ARMED, "", "ada", "bo", "cy"));
+    assertThat(firstStepsOfBackups()).containsOnly("countersign key unlock main");
+
+    // The new custodians' backups wait for the locks too, and not for their hosts.
     approveBackups("ada", "bo", "cy");
+    assertThat(firstStepsOfBackups()).contains("countersign key unlock main");
+
+    SITES.forEach(one -> reports.lock(one, LockState.ARMED, "", "ada", "bo", "cy"));
     renew();
     assertThat(commands(assess())).singleElement().asString().startsWith("key refresh");
+  }
+
+  /** Returns how the cure of each finding about backups begins, apart from the ring's plan. */
+  private List<String> firstStepsOfBackups() {
+    return assess().findings().stream()
+        .filter(one -> one.has(FindingCause.BACKUP_DUE))
+        .map(one -> one.cure().get(0).shell())
+        .toList();
   }
 
   @Test
