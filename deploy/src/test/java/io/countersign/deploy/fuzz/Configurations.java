@@ -35,6 +35,14 @@ final class Configurations implements Entry {
   private static final String LIST =
       "from = dist, sign = [ { files = [\"*.tar\"], as = cms, key = main, pem = on, hash = sha512 } ]";
 
+  private static final String SETUP =
+      """
+      setup { formats = [ rpm, jar ], publisher = "A <a@example.org>", custodians = [ ada, ben ], refresh-every = 90 days
+        ci { system = gitlab, repository = "https://a.example/b/c", repository-id = 7, issuer = "https://a.example"
+          client = "https://a.example/c.zip", client-sha256 = "%s" } }
+      """
+          .formatted("ab".repeat(32));
+
   private final Path file = ScratchFile.make("node.conf");
 
   @Override
@@ -48,6 +56,7 @@ final class Configurations implements Entry {
     for (String name : List.of("machines.conf", "leased.conf")) {
       all.add(Files.readAllBytes(ExampleFiles.of(name)));
     }
+    all.add(Scene.utf8(Files.readString(ExampleFiles.of("machines.conf")) + SETUP));
     all.add(Scene.utf8(NODE));
     all.add(Scene.utf8(LIST));
     return all;

@@ -3,9 +3,11 @@ package io.countersign.admin.internal.site;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.AdminException;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.host.ConsoleSettings;
 import io.countersign.admin.internal.host.NodeSettings;
+import io.countersign.admin.internal.party.FirstToken;
 import io.countersign.protocol.ceremony.Plan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,22 +18,28 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class SiteJoinTest {
   @TempDir private Path folder;
   @TempDir private Path home;
 
   private void join(Plan plan, NodeSettings settings) throws IOException, InterruptedException {
-    new SiteJoin(plan, SiteJoin.host(plan, "fra"), home)
-        .run(
-            settings,
-            Optional.empty(),
-            "127.0.0.1:" + SitePlans.block(),
-            () -> {
-              throw new AssertionError("the ceremony began");
-            },
-            Clock.systemUTC(),
-            Listener.SILENT);
+    run(new SiteJoin(plan, SiteJoin.host(plan, "fra"), home), settings);
+  }
+
+  private static void run(SiteJoin host, NodeSettings settings)
+      throws IOException, InterruptedException {
+    host.run(
+        settings,
+        Optional.empty(),
+        "127.0.0.1:" + SitePlans.block(),
+        () -> {
+          throw new AssertionError("the ceremony began");
+        },
+        Clock.systemUTC(),
+        Listener.SILENT);
   }
 
   @Test
@@ -47,6 +55,18 @@ class SiteJoinTest {
     Files.writeString(password, "secret\n");
     assertThatThrownBy(() -> join(plan, settings))
         .hasMessageContaining("fra cannot use the database " + url);
+    assertThat(home).isEmptyDirectory();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "sh -c, stays on this host"})
+  void aFailingStoreLeavesNothing(String via, String message) throws Exception {
+    Plan plan = SitePlans.plan(folder);
+    SiteJoin host =
+        new SiteJoin(plan, SiteJoin.host(plan, "fra"), home, FirstToken.NONE, Optional.of(via));
+    assertThatThrownBy(() -> run(host, NodeSettings.NONE))
+        .isInstanceOf(AdminException.class)
+        .hasMessageContaining(message);
     assertThat(home).isEmptyDirectory();
   }
 

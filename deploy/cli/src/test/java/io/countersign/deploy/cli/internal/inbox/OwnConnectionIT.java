@@ -148,6 +148,23 @@ class OwnConnectionIT {
   }
 
   @Test
+  void approvesSeveralRequestsInTurn() {
+    String first = id;
+    request =
+        MADE.request(DOCUMENT, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA512, "any", Instant.now());
+    id = request.id().hex();
+    show(request.request().name(), Map.of());
+    server.answers.put("/v1/inbox/" + id + "/content", DOCUMENT);
+
+    assertThat(run("approve", first, id, "--format", "json")).isEqualTo(1);
+    assertThat(server.posted).isEmpty();
+    assertThat(run("approve", first, id)).isZero();
+    assertThat(server.posted)
+        .map(text -> SignedApproval.again(text).approval().request())
+        .containsExactly(first, first, first, id, id, id);
+  }
+
+  @Test
   void refusesAnotherDocumentThanWasAskedFor() {
     server.answers.put("/v1/inbox/" + id + "/content", "Pay two.".getBytes(StandardCharsets.UTF_8));
 
