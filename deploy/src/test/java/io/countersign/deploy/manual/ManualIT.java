@@ -168,6 +168,7 @@ class ManualIT {
       String list = all("(?m)^steps=\\(([^)]+)", scenario).iterator().next();
       all("(\\S+)", list).forEach(step -> run.add(name + "/" + step));
     }
+    run.addAll(all("(?m)^\\w+ +\\S+ +apart +(\\S+)$", table));
     Set<String> rows =
         all(
             "(?m)^\\| ([A-Z]\\d+ \\|.*) \\|$",
