@@ -8,6 +8,7 @@ import io.countersign.client.internal.http.Retries;
 import io.countersign.client.internal.http.WebAnswer;
 import io.countersign.client.internal.http.WebClient;
 import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.deploy.config.internal.Urls;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
@@ -15,14 +16,12 @@ import io.countersign.protocol.evidence.internal.oidc.JwkSets;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
 
 /**
  * Calls to an OpenID Connect issuer. They need HTTPS, except on loopback, and follow no redirect.
@@ -108,22 +107,8 @@ public final class OidcIssuer {
     }
   }
 
-  /** Returns true for an HTTPS URL, or an HTTP URL on loopback. */
-  public static boolean isSecure(String url) {
-    try {
-      URI uri = new URI(url);
-      return uri.getHost() != null
-          && uri.getPort() <= Character.MAX_VALUE
-          && (url.startsWith("https:")
-              || (url.startsWith("http:")
-                  && Set.of("127.0.0.1", "[::1]", "localhost").contains(uri.getHost())));
-    } catch (URISyntaxException e) {
-      return false;
-    }
-  }
-
   private static HttpRequest.Builder request(String url) throws IOException {
-    if (!isSecure(url)) {
+    if (!Urls.isSecure(url)) {
       throw new IOException("'" + Name.printable(url) + "' is not an https:// URL");
     }
     return HttpRequest.newBuilder(URI.create(url)).timeout(CoordinatorConnection.ANSWER);

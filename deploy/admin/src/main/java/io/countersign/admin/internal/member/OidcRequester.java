@@ -6,6 +6,7 @@ import io.countersign.admin.internal.change.ChangeResult;
 import io.countersign.admin.internal.change.RingUpdater;
 import io.countersign.admin.internal.party.PartyChanges;
 import io.countersign.client.internal.OidcIssuer;
+import io.countersign.deploy.config.internal.Urls;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Name;
@@ -77,7 +78,7 @@ public record OidcRequester(
     require(
         Name.isValid(name),
         "with --oidc-issuer, give the requester's name: 1 to 32 of a-z, 0-9 and '-'");
-    require(OidcIssuer.isSecure(issuer), "--oidc-issuer must be an https:// URL");
+    require(Urls.isSecure(issuer), "--oidc-issuer must be an https:// URL");
     Map<String, String> required = required(ring);
     Optional<OidcIdentity> marked =
         JobRequests.identity(ring.policy(), name)

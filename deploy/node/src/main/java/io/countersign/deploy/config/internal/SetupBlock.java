@@ -1,7 +1,6 @@
 package io.countersign.deploy.config.internal;
 
 import com.typesafe.config.ConfigUtil;
-import io.countersign.client.internal.OidcIssuer;
 import io.countersign.coordinator.internal.assessment.RecommendedRing;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.protocol.evidence.AccessPolicy;
@@ -199,7 +198,7 @@ public record SetupBlock(
    */
   public static boolean isPlainUrl(String url) {
     return url.matches("[!-~&&[^$]]+")
-        && OidcIssuer.isSecure(url)
+        && Urls.isSecure(url)
         && URI.create(url).getRawUserInfo() == null;
   }
 

@@ -1,6 +1,6 @@
 package io.countersign.service.internal.policy;
 
-import io.countersign.client.internal.OidcIssuer;
+import io.countersign.deploy.config.internal.Urls;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.internal.oidc.IssuerKeys;
 import java.math.BigInteger;
@@ -73,7 +73,7 @@ public record Workload(OidcIdentity identity, String audience) {
       }
     } else if (block.has("keys")) {
       block.problem("keys", "the issuer has keys and fetch-keys: remove one");
-    } else if (!OidcIssuer.isSecure(issuer.url()) || issuer.url().matches(".*[?#@].*")) {
+    } else if (!Urls.isSecure(issuer.url()) || issuer.url().matches(".*[?#@].*")) {
       block.problem("url", "fetch-keys needs an https:// URL, without a login or a query");
     }
     block.close();
