@@ -79,9 +79,9 @@ check_release() (
   cd "$work/published" || exit
   cp -r "$project"/{keys,signing.conf,ring.connection} .
   on user@ada 'cat vendor.pem' >root.pem
-  sed -n '/^## Check/,$p' "$guides/sign-a-release-from-ci.md" >"$work/check.md"
+  sed -n '/^## Check/,$p' "$guides/sign-a-release-from-ci.md" >"$work/check.page"
   unzip -q "$root"/deploy/target/countersign-client-*.zip
-  PATH=$(echo "$PWD"/countersign-client-*/bin):$PATH GNUPGHOME=$work follow_page "$work/check.md"
+  PATH=$(echo "$PWD"/countersign-client-*/bin):$PATH GNUPGHOME=$work follow_page "$work/check.page"
 )
 
 # The custodians open a stored backup, which lets the store's owner prune.
