@@ -19,6 +19,8 @@ import java.security.KeyFactory;
 import java.security.ProviderException;
 import java.security.spec.RSAPublicKeySpec;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -175,6 +177,9 @@ final class TokenChild {
 
   private byte[] findKey(CryptokiSession session) throws TokenException {
     if (task == Task.FIND_OR_GENERATE && labelled(session, CKO_PRIVATE_KEY).isEmpty()) {
+      if (selector.containsKey("id")) {
+        throw new TokenException(TokenProblem.FAILED, "no key has the URI's id= and object=");
+      }
       try {
         session.generateRsa(object, Envelope.random(TokenKey.ID_BYTES), BITS);
       } catch (ProviderException tooLongForManyTpms) {
@@ -235,12 +240,14 @@ final class TokenChild {
   }
 
   private List<Long> labelled(CryptokiSession session, long type) {
-    return session.find(
-        Map.of(
-            CryptokiSession.CKA_CLASS,
-            type,
-            CryptokiSession.CKA_LABEL,
-            object.getBytes(StandardCharsets.UTF_8)));
+    Map<Long, Object> wanted = new HashMap<>(Map.of(CryptokiSession.CKA_CLASS, type));
+    if (!object.isEmpty()) {
+      wanted.put(CryptokiSession.CKA_LABEL, object.getBytes(StandardCharsets.UTF_8));
+    }
+    if (selector.containsKey("id")) {
+      wanted.put(CryptokiSession.CKA_ID, HexFormat.of().parseHex(selector.get("id")));
+    }
+    return session.find(wanted);
   }
 
   private TokenException missing() {

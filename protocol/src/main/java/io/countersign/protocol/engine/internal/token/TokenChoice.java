@@ -15,9 +15,9 @@ public final class TokenChoice {
     this.pin = pin;
   }
 
-  /** Returns the token, with the node's own label for the key unless one was given. */
+  /** Returns the token, with the node's own label for the key unless the URI names a key. */
   public Token tokenOf(String node) {
-    return token.object().isEmpty()
+    return token.object().isEmpty() && !token.selector().containsKey("id")
         ? new Token(token.module(), token.selector(), "countersign-" + node, token.environment())
         : token;
   }

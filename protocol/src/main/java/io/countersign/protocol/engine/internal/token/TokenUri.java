@@ -10,12 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.ProviderException;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A PKCS#11 URI (RFC 7512). An unknown attribute is refused, because ignoring it could select
@@ -28,6 +30,13 @@ public record TokenUri(
   private static final String SCHEME = "pkcs11:";
   private static final List<String> KNOWN =
       List.of("token", "serial", "manufacturer", "model", "object", "module-path");
+
+  /** What tools add to the URI of a key. The value of {@code id} is kept in hex. */
+  private static final List<String> OF_KEY = List.of("id", "type");
+
+  /** These describe the library, which its path already selects. */
+  private static final List<String> OF_LIBRARY =
+      List.of("library-manufacturer", "library-description", "library-version");
 
   /** Excludes what SunPKCS11's configuration would interpret inside quotation marks. */
   private static final Pattern PLAIN_PATH = Pattern.compile("[^\"\\\\$\\p{Cc}]+");
@@ -42,12 +51,19 @@ public record TokenUri(
    * @param defaultModule the module for a URI without {@code module-path}; may be empty
    */
   public static TokenUri parse(String text, String defaultModule, TokenFailure.Factory<?> errors) {
+    return parse(text, defaultModule, KNOWN, errors);
+  }
+
+  private static TokenUri parse(
+      String text, String defaultModule, List<String> known, TokenFailure.Factory<?> errors) {
     Map<String, String> attributes = new HashMap<>();
-    for (String part : text.substring(SCHEME.length()).split("[;?&]", -1)) {
+    // A manufacturer's name may have a plain ampersand.
+    for (String part : text.substring(SCHEME.length()).split("[;?]|&(?=[\\w-]+=|[;?&]|$)", -1)) {
       if (!part.isEmpty()) {
-        add(attributes, part.split("=", 2), errors);
+        add(attributes, part.split("=", 2), known, errors);
       }
     }
+    attributes.keySet().removeAll(OF_LIBRARY);
     String module =
         attributes.getOrDefault("module-path", defaultModule).replace(File.separatorChar, '/');
     if (module.isEmpty()) {
@@ -68,28 +84,37 @@ public record TokenUri(
     if (!isOne(text)) {
       throw errors.of("a token needs a URI such as pkcs11:token=LABEL?module-path=FILE");
     }
-    TokenUri uri = parse(text, System.getenv().getOrDefault(MODULE_VARIABLE, ""), errors);
+    List<String> known = Stream.concat(KNOWN.stream(), OF_KEY.stream()).toList();
+    TokenUri uri = parse(text, System.getenv().getOrDefault(MODULE_VARIABLE, ""), known, errors);
+    if (!List.of("private", "public").contains(uri.attributes.getOrDefault("type", "private"))) {
+      throw errors.of("the PKCS#11 URI must name an RSA key: use the one with type=private");
+    }
     Map<String, String> selector = new HashMap<>(uri.attributes);
-    selector.keySet().removeAll(List.of("object", "module-path"));
+    selector.keySet().removeAll(List.of("object", "module-path", "type"));
+    selector.remove("id", "");
     return new Token(uri.modulePath(), selector, uri.object(), environment);
   }
 
   private static void add(
-      Map<String, String> attributes, String[] pair, TokenFailure.Factory<?> errors) {
+      Map<String, String> attributes, String[] pair, List<String> known, TokenFailure.Factory<?> errors) {
     String name = pair[0].toLowerCase(Locale.ROOT);
     if (name.startsWith("pin-")) {
       throw errors.of(
           "a PKCS#11 URI must not give the PIN: remove pin-value or pin-source. The command's"
               + " --help says how to give the PIN");
     }
-    if (pair.length < 2 || !KNOWN.contains(name)) {
+    if (pair.length < 2 || !(known.contains(name) || OF_LIBRARY.contains(name))) {
       throw errors.of(
           "the PKCS#11 URI has '%s': use only NAME=VALUE with %s"
-              .formatted(Printable.of(name), String.join(", ", KNOWN)));
+              .formatted(Printable.of(name), String.join(", ", known)));
     }
     String value;
     try {
-      value = URLDecoder.decode(pair[1].replace("+", "%2B"), StandardCharsets.UTF_8);
+      String escaped = pair[1].replace("+", "%2B");
+      value =
+          name.equals("id")
+              ? HexFormat.of().formatHex(URLDecoder.decode(escaped, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.ISO_8859_1))
+              : URLDecoder.decode(escaped, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
       throw errors.of(name + " in the PKCS#11 URI has a stray %: write it as %25", e);
     }
