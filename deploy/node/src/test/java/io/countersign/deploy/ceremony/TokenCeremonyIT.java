@@ -9,7 +9,6 @@ import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.RingFileReader;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.engine.internal.token.ProtectedFiles;
-import io.countersign.protocol.engine.internal.token.Protection;
 import io.countersign.protocol.engine.internal.token.SoftToken;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -64,7 +63,7 @@ class TokenCeremonyIT {
             line -> {},
             clock)) {
       BroughtCards.give(folder, plan);
-      Protection.enrol(folder.seat("amber"), token.choice(), "amber");
+      token.choice().enrol(folder.seat("amber"), "amber");
       assertThat(CeremonyInOneProcess.join(home, plan, table.port())).isEmpty();
     }
 

@@ -8,7 +8,6 @@ import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.engine.internal.token.ProtectedFiles;
-import io.countersign.protocol.engine.internal.token.Protection;
 import io.countersign.protocol.engine.internal.token.SoftToken;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -69,7 +68,7 @@ class DeviceErasureIT {
     Path conf = file("node.conf", CONF);
     file("guard/ERASED", "erased");
     SoftToken token = SoftToken.in(hsm);
-    Protection.enrol(folder, token.choice(), "amber");
+    token.choice().enrol(folder, "amber");
     List<Path> left =
         List.of(file("shares/a.continuity", "a"), file("keys/shares.passphrase", "b"));
     for (Path secret : left) {

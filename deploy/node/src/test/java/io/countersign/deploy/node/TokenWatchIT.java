@@ -20,7 +20,7 @@ class TokenWatchIT {
   @Test
   void aLossIsNoticedAndSoIsTheReturn(@TempDir Path node, @TempDir Path hsm) throws Exception {
     SoftToken token = SoftToken.in(hsm);
-    Protection protection = Protection.enrol(node, token.choice(), "amber");
+    Protection protection = token.choice().enrol(node, "amber");
     Path file = Files.createDirectory(node.resolve("keys")).resolve(ProtectedFiles.PASSPHRASE);
     ProtectedFiles.create(file, new byte[] {'x'});
     AtomicLong now = new AtomicLong();

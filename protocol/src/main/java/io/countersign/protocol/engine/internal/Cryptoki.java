@@ -42,28 +42,6 @@ public final class Cryptoki {
   private static final long CKA_PRIVATE = 2;
   private static final long CKO_DATA = 0;
   private static final long CKR_ALREADY_INITIALIZED = 0x191;
-  private static final Map<Long, String> CODES =
-      Map.of(
-          0x32L,
-          "CKR_DEVICE_REMOVED",
-          0x68L,
-          "CKR_KEY_FUNCTION_NOT_PERMITTED",
-          0xa0L,
-          "CKR_PIN_INCORRECT",
-          0xa1L,
-          "CKR_PIN_INVALID",
-          0xa2L,
-          "CKR_PIN_LEN_RANGE",
-          0xa3L,
-          "CKR_PIN_EXPIRED",
-          0xa4L,
-          "CKR_PIN_LOCKED",
-          0xb3L,
-          "CKR_SESSION_HANDLE_INVALID",
-          0xe0L,
-          "CKR_TOKEN_NOT_PRESENT",
-          0x101L,
-          "CKR_USER_NOT_LOGGED_IN");
 
   /** JNA unloads a library that is no longer referenced. */
   private static final Map<Path, Cryptoki> LOADED = new HashMap<>();
@@ -160,8 +138,9 @@ public final class Cryptoki {
       require(call(Call.GET_SLOT_LIST, (byte) 1, slots, count));
       for (long i = 0; i < count.getValue().longValue(); i++) {
         NativeLong slot = slots.getNativeLong(i * WORD);
-        // An unreadable card in another reader must not hide this one.
-        if (call(Call.GET_TOKEN_INFO, slot, info) == 0) {
+        // An unreadable card in another reader must not hide this one, nor one failure a token.
+        long code = call(Call.GET_TOKEN_INFO, slot, info);
+        if (code == 0 || call(Call.GET_TOKEN_INFO, slot, info) == 0) {
           tokens.add(
               new Token(
                   slot.longValue(),
@@ -174,6 +153,16 @@ public final class Cryptoki {
       }
     }
     return tokens.stream().filter(Token::isInitialized).toList();
+  }
+
+  /** Returns false if the token states limits for a PIN's length, and this one is outside them. */
+  public boolean allowsPinLength(Token token, int length) {
+    try (Memory info = new Memory(256)) {
+      require(call(Call.GET_TOKEN_INFO, word(token.slot()), info));
+      long most = info.getNativeLong(96 + 5L * WORD).longValue();
+      return most <= 0
+          || (length <= most && length >= info.getNativeLong(96 + 6L * WORD).longValue());
+    }
   }
 
   /** Returns a token's public certificates in DER, by label. */
@@ -273,13 +262,23 @@ public final class Cryptoki {
     return new CryptokiSession(this, token.slot(), CKF_SERIAL_SESSION | flags);
   }
 
-  /** Opens a session that can generate keys, which the caller closes. */
-  public CryptokiSession openForWriting(Token token) {
-    return open(token, CKF_RW_SESSION);
+  /**
+   * Opens a session, of the other kind if the token refuses the preferred one: CloudHSM may have no
+   * read-only sessions, and a write-protected token has no others. The caller closes it.
+   */
+  public CryptokiSession openPreferring(Token token, boolean writing) {
+    try {
+      return open(token, writing ? CKF_RW_SESSION : 0);
+    } catch (CryptokiException refused) {
+      return open(token, writing ? 0 : CKF_RW_SESSION);
+    }
   }
 
-  /** Frees what the module holds on its tokens, just before this process exits. */
+  /** Frees what the module holds on its tokens. Nothing else in this process may use it. */
   public void end() {
+    synchronized (Cryptoki.class) {
+      LOADED.values().remove(this);
+    }
     call(Call.FINALIZE, Pointer.NULL);
   }
 
@@ -296,7 +295,7 @@ public final class Cryptoki {
 
   static void require(long code) {
     if (code != 0) {
-      throw new ProviderException(CODES.getOrDefault(code, "PKCS#11 error 0x%x".formatted(code)));
+      throw new CryptokiException(code);
     }
   }
 

@@ -57,6 +57,8 @@ public final class CryptokiSession implements AutoCloseable {
   private static final long CKU_USER = 1;
   private static final long CKU_CONTEXT_SPECIFIC = 2;
   private static final long CKR_ARGUMENTS_BAD = 7;
+  private static final long CKR_ATTRIBUTE_SENSITIVE = 0x11;
+  private static final long CKR_ATTRIBUTE_TYPE_INVALID = 0x12;
   private static final long CKR_DATA_LEN_RANGE = 0x21;
   private static final long CKR_PIN_LEN_RANGE = 0xa2;
   private static final long CKR_PIN_EXPIRED = 0xa3;
@@ -74,8 +76,15 @@ public final class CryptokiSession implements AutoCloseable {
     this.handle = opened.getValue();
   }
 
+  /** Logs in with a PIN that a person typed, whose length is the likely cause of some codes. */
   public void login(byte[] pin) {
     long code = loginAs(CKU_USER, pin);
+    require(code == CKR_ALREADY_LOGGED_IN ? 0 : code);
+  }
+
+  /** Logs in, and fails with the token's own code. */
+  public void loginWithStored(byte[] pin) {
+    long code = module.call(Call.LOGIN, handle, word(CKU_USER), pin, word(pin.length));
     require(code == CKR_ALREADY_LOGGED_IN ? 0 : code);
   }
 
@@ -128,12 +137,24 @@ public final class CryptokiSession implements AutoCloseable {
     }
   }
 
-  /** Returns an attribute's value, or nothing if it is absent or too long. */
+  /** Returns an attribute's value, or nothing if it cannot be read. */
   public byte[] value(long object, long type) {
+    try {
+      return shown(object, type);
+    } catch (CryptokiException unreadable) {
+      return new byte[0];
+    }
+  }
+
+  /** Returns an attribute's value, or nothing if the token says that it is absent or secret. */
+  private byte[] shown(long object, long type) {
     try (CryptokiMemory memory = new CryptokiMemory()) {
       Memory value = memory.zeros(MAX_VALUE_BYTES);
       return value.getByteArray(0, Math.max(0, read(object, type, value, MAX_VALUE_BYTES)));
-    } catch (ProviderException absent) {
+    } catch (CryptokiException e) {
+      if (e.code() != CKR_ATTRIBUTE_SENSITIVE && e.code() != CKR_ATTRIBUTE_TYPE_INVALID) {
+        throw e;
+      }
       return new byte[0];
     }
   }
@@ -165,9 +186,10 @@ public final class CryptokiSession implements AutoCloseable {
 
   /**
    * Generates a lasting RSA key that decrypts, and cannot leave the token. The public key's uses
-   * are left to the token, because tpm2-pkcs11 refuses one that encrypts and does not verify.
+   * are left to the token, because tpm2-pkcs11 refuses one that encrypts and does not verify. So is
+   * the id, which a NetHSM takes for the label, and a YubiHSM may fail to store.
    */
-  public void generateRsa(String label, byte[] id, int bits) {
+  public void generateRsa(String label, int bits) {
     byte[] name = label.getBytes(StandardCharsets.UTF_8);
     Map<Long, Object> shown =
         Map.of(
@@ -175,8 +197,6 @@ public final class CryptokiSession implements AutoCloseable {
             true,
             CKA_LABEL,
             name,
-            CKA_ID,
-            id,
             CKA_MODULUS_BITS,
             bits,
             CKA_PUBLIC_EXPONENT,
@@ -187,8 +207,6 @@ public final class CryptokiSession implements AutoCloseable {
             true,
             CKA_LABEL,
             name,
-            CKA_ID,
-            id,
             CKA_DECRYPT,
             true,
             CKA_SIGN,
@@ -216,13 +234,13 @@ public final class CryptokiSession implements AutoCloseable {
 
   /** Returns true if the token says that a private key can be exported. */
   public boolean canLeave(long key) {
-    return Arrays.equals(value(key, CKA_EXTRACTABLE), new byte[] {1});
+    return Arrays.equals(shown(key, CKA_EXTRACTABLE), new byte[] {1});
   }
 
   /** Returns the public numbers of an RSA key, if the object shows them. */
   public Optional<RSAPublicKeySpec> rsaNumbers(long key) {
-    BigInteger modulus = new BigInteger(1, value(key, CKA_MODULUS));
-    BigInteger exponent = new BigInteger(1, value(key, CKA_PUBLIC_EXPONENT));
+    BigInteger modulus = new BigInteger(1, shown(key, CKA_MODULUS));
+    BigInteger exponent = new BigInteger(1, shown(key, CKA_PUBLIC_EXPONENT));
     return modulus.signum() == 0 || exponent.signum() == 0
         ? Optional.empty()
         : Optional.of(new RSAPublicKeySpec(modulus, exponent));

@@ -129,7 +129,7 @@ final class Restorer {
     Ring.Party party = party(file);
     Path staged = folder.stagedRestore(party.name());
     if (token.isPresent() && SecretMove.ROLES.contains(party.role())) {
-      TokenKey under = Protection.enrol(staged, token.get(), party.name()).key();
+      TokenKey under = token.get().enrol(staged, party.name()).key();
       listener.progress(party.name() + ": " + SecretMove.summary(Optional.of(under)));
     } else if (token.isPresent()) {
       listener.progress(party.name() + ": only devices and approvers' nodes can have a token");

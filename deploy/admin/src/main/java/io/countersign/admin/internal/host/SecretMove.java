@@ -19,7 +19,6 @@ import io.countersign.protocol.engine.internal.token.Protection;
 import io.countersign.protocol.engine.internal.token.TokenChoice;
 import io.countersign.protocol.engine.internal.token.TokenException;
 import io.countersign.protocol.engine.internal.token.TokenKey;
-import io.countersign.protocol.engine.internal.token.TokenProblem;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.io.FileAccess;
@@ -118,10 +117,11 @@ public final class SecretMove {
   private Optional<TokenKey> move(Optional<TokenChoice> token, boolean needsBackup)
       throws IOException {
     Set<Path> files = files();
-    Optional<TokenKey> key = token.isPresent() ? existingKey(token.get()) : Optional.empty();
+    Optional<TokenKey> key =
+        token.isPresent() ? token.get().find(directory, node()) : Optional.empty();
     boolean inUse = key.isPresent() && isInUse(key.get(), files);
     if (inUse) { // Its PIN or its place may have changed.
-      Protection.adopt(directory, token.orElseThrow(), key.orElseThrow());
+      token.orElseThrow().adopt(directory, key.orElseThrow());
     }
     Ring ring = requireReadable(files);
     boolean exposed = token.isPresent() && !ring.keysOf(node()).isEmpty();
@@ -135,8 +135,8 @@ public final class SecretMove {
         target =
             Optional.of(
                 key.isPresent()
-                    ? Protection.adopt(directory, token.get(), key.get())
-                    : Protection.enrol(directory, token.get(), node()));
+                    ? token.get().adopt(directory, key.get())
+                    : token.get().enrol(directory, node()));
         done.accept(Protection.FILE);
       }
       rewrite(files, passphrase, ring, new SecretRewriter(target, done));
@@ -163,17 +163,6 @@ public final class SecretMove {
           .run(passphrase, ring.formatVersion());
       // An interrupted move may have left this file beside a passphrase that is kept elsewhere.
       rewriter.move(passphraseFile);
-    }
-  }
-
-  private Optional<TokenKey> existingKey(TokenChoice token) throws IOException {
-    try {
-      return Optional.of(token.prove(node(), /* generate= */ false));
-    } catch (TokenException e) {
-      if (e.problem() != TokenProblem.REPLACED) {
-        throw e;
-      }
-      return Optional.empty();
     }
   }
 

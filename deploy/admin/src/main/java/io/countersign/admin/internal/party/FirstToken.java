@@ -40,7 +40,7 @@ public record FirstToken(Optional<TokenChoice> choice, Listener listener) {
    */
   public void enrol(Path folder, String node, Role role) throws IOException {
     if (choice.isPresent() && protects(role)) {
-      Protection.enrol(PrivateFiles.folder(folder), choice.get(), node);
+      choice.get().enrol(PrivateFiles.folder(folder), node);
       requireProtected(folder, node, role);
     }
   }

@@ -213,8 +213,7 @@ class RenewerIT {
     token.putBack();
     assertThat(renewer.renew(ring, NOW)).isEmpty();
 
-    TokenKey next =
-        Protection.enrol(restored, SoftToken.in(hsm.resolve("new")).choice(), NODE).key();
+    TokenKey next = SoftToken.in(hsm.resolve("new")).choice().enrol(restored, NODE).key();
     Archive.Visitor unpacker = Archive.into(restored);
     PartyContent.of(conf, NodeConfigReader.read(conf))
         .visit(
@@ -240,7 +239,7 @@ class RenewerIT {
   void aTokenThatOnlyASubdirectoryNamesIsNeverCalled(@TempDir Path hsm) throws Exception {
     Path log = folder().node(NODE).config().resolveSibling("log");
     SoftToken token = SoftToken.in(hsm.resolve("other"));
-    Protection unused = Protection.enrol(log, token.choice(), NODE);
+    Protection unused = token.choice().enrol(log, NODE);
     ProtectedFiles.create(
         Files.createDirectory(log.resolve("keys")).resolve("identity.pem"), new byte[] {1});
     ProtectedFiles.forget();

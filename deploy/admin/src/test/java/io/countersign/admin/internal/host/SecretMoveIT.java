@@ -236,7 +236,7 @@ class SecretMoveIT {
     assertThat(passphrase()).as("while older releases may restore it").isEqualTo(old);
     assertThat(said).anyMatch(line -> line.contains("stays the same"));
 
-    Protection next = Protection.enrol(file(""), token("b").orElseThrow(), "device");
+    Protection next = token("b").orElseThrow().enrol(file(""), "device");
     new PassphraseRenewal(
             file("node.conf"),
             (NodeConfig.DevicePart) NodeConfigReader.read(file("node.conf")).part(),

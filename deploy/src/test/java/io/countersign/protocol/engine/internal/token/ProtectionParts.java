@@ -55,7 +55,7 @@ public final class ProtectionParts {
   private static Part keyList(TokenKey key) throws IOException {
     Path node = ScratchFile.folder("protected");
     ScratchFile.remove(node);
-    Protection.adopt(node, new TokenChoice(key.token(), SECRET.clone()), key);
+    new TokenChoice(key.token(), SECRET.clone(), line -> {}).adopt(node, key);
     Path list = node.resolve(Protection.FILE);
     return Part.of(
             Form.JSON,

@@ -75,20 +75,6 @@ public record Protection(Path directory, List<TokenKey> keys) {
     return of(file.toAbsolutePath().resolve("../..").normalize());
   }
 
-  /** Finds or makes a node's key on a token, and chooses it for a directory's new files. */
-  public static Protection enrol(Path directory, TokenChoice choice, String node)
-      throws IOException {
-    return adopt(directory, choice, choice.prove(node, /* generate= */ true));
-  }
-
-  /** Chooses a proved key for a directory's new files. Earlier keys stay listed. */
-  public static Protection adopt(Path directory, TokenChoice choice, TokenKey key)
-      throws IOException {
-    Files.createDirectories(directory, FileAccess.privateDirectory(directory));
-    choice.savePin(new TokenLogin(directory, key).pinFile());
-    return list(directory, List.of(key));
-  }
-
   /** Lists these keys first in another directory, with their PINs. */
   public void copyTo(Path other) throws IOException {
     for (TokenKey key : keys) {
@@ -99,7 +85,7 @@ public record Protection(Path directory, List<TokenKey> keys) {
     Protection unused = list(other, keys);
   }
 
-  private static Protection list(Path directory, List<TokenKey> first) throws IOException {
+  static Protection list(Path directory, List<TokenKey> first) throws IOException {
     Map<String, TokenKey> all = new LinkedHashMap<>();
     first.forEach(key -> all.put(key.id(), key));
     of(directory).ifPresent(known -> known.keys.forEach(key -> all.putIfAbsent(key.id(), key)));

@@ -1,6 +1,7 @@
 package io.countersign.protocol.engine.internal.token;
 
 import io.countersign.protocol.engine.internal.Cryptoki;
+import io.countersign.protocol.engine.internal.CryptokiException;
 import io.countersign.protocol.engine.internal.CryptokiSession;
 import io.countersign.protocol.engine.internal.SecretProcess;
 import io.countersign.protocol.internal.text.Printable;
@@ -10,6 +11,7 @@ import java.io.DataOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,6 +29,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The main class of the child process that {@link TokenProcess} starts for each call of a PKCS#11
@@ -45,6 +48,10 @@ final class TokenChild {
 
   private static final long CKO_PUBLIC_KEY = 2;
   private static final long CKO_PRIVATE_KEY = 3;
+  private static final long CKR_PIN_INCORRECT = 0xa0;
+  private static final long CKR_PIN_LEN_RANGE = 0xa2;
+  private static final long CKR_PIN_EXPIRED = 0xa3;
+  private static final long CKR_PIN_LOCKED = 0xa4;
   private static final int BITS = 3072;
   private static final int MIN_BITS = 2048;
 
@@ -64,16 +71,23 @@ final class TokenChild {
   private final Task task;
   private final Path module;
   private final String object;
+  private final String recorded;
   private final String refusedBy;
   private final Map<String, String> selector = new TreeMap<>();
   private final byte[] pin;
   private final byte[] file;
   private String description = "";
+  private boolean made;
+  private long code;
 
-  private TokenChild(DataInputStream in) throws IOException {
+  /** A failure to read a key's numbers, after which the key's absence is not proved. */
+  private @Nullable CryptokiException unread;
+
+  TokenChild(DataInputStream in) throws IOException {
     task = Task.valueOf(in.readUTF());
     module = Path.of(in.readUTF());
     object = in.readUTF();
+    recorded = in.readUTF();
     refusedBy = in.readUTF();
     for (int left = in.readInt(); left > 0; left--) {
       selector.put(in.readUTF(), in.readUTF());
@@ -88,24 +102,29 @@ final class TokenChild {
     CompletableFuture.delayedExecutor(2L * child.task.seconds, TimeUnit.SECONDS)
         .execute(() -> Runtime.getRuntime().halt(1));
     List<String> unused = SecretProcess.protect();
+    child.answer(new FileOutputStream(FileDescriptor.out));
+    Runtime.getRuntime().halt(0);
+  }
+
+  void answer(OutputStream parent) throws IOException {
     String problem = "";
     byte[] result;
     try {
-      result = child.call();
+      result = call();
     } catch (TokenException e) {
       problem = e.problem().name();
       result = e.detail().getBytes(StandardCharsets.UTF_8);
     }
-    try (DataOutputStream out =
-        new DataOutputStream(new BufferedOutputStream(new FileOutputStream(FileDescriptor.out)))) {
+    try (DataOutputStream out = new DataOutputStream(new BufferedOutputStream(parent))) {
       out.writeBytes(ANSWER);
       out.writeUTF(problem);
-      out.writeUTF(child.description);
+      out.writeUTF(description);
+      out.writeBoolean(made);
+      out.writeLong(code);
       out.writeInt(result.length);
       out.write(result);
       out.write(new byte[FILLER_BYTES]);
     }
-    Runtime.getRuntime().halt(0);
   }
 
   private byte[] call() throws TokenException {
@@ -121,13 +140,19 @@ final class TokenChild {
         library.end();
       }
     } catch (ProviderException e) {
-      throw explain(String.valueOf(e.getMessage()));
+      throw explain(e, "the token failed (%s)");
     }
   }
 
   private Cryptoki.Token select(List<Cryptoki.Token> present) throws TokenException {
     List<Cryptoki.Token> matching = present.stream().filter(one -> one.matches(selector)).toList();
     if (matching.size() > 1) {
+      // A token that came later with the same label must not lock the node out.
+      List<Cryptoki.Token> known =
+          matching.stream().filter(one -> describe(one).equals(recorded)).toList();
+      if (known.size() == 1) {
+        return known.get(0);
+      }
       throw new TokenException(
           TokenProblem.FAILED,
           "several tokens match " + selector + ", so the URI needs token= or serial=");
@@ -146,18 +171,29 @@ final class TokenChild {
     return matching.get(0);
   }
 
+  private static String describe(Cryptoki.Token token) {
+    return Printable.of(
+        "%s %s, %s, %s"
+            .formatted(token.manufacturer(), token.model(), token.label(), token.serial()));
+  }
+
   private byte[] withToken(Cryptoki library, Cryptoki.Token token) throws TokenException {
-    description =
-        Printable.of(
-            "%s %s, %s, %s"
-                .formatted(token.manufacturer(), token.model(), token.label(), token.serial()));
+    description = describe(token);
     requireTries(token);
     if (description.equals(refusedBy)) {
-      throw explain("CKR_PIN_INCORRECT");
+      throw new CryptokiException(CKR_PIN_INCORRECT);
     }
-    try (CryptokiSession session =
-        task == Task.FIND_OR_GENERATE ? library.openForWriting(token) : library.open(token)) {
-      session.login(pin);
+    try (CryptokiSession session = library.openPreferring(token, task == Task.FIND_OR_GENERATE)) {
+      try {
+        session.loginWithStored(pin);
+      } catch (CryptokiException e) {
+        // Tokens give the same codes for a PIN of the wrong length and for a broken connection.
+        throw explain(
+            e.isAboutPin() || e.isRemoval() || library.allowsPinLength(token, pin.length)
+                ? e
+                : new CryptokiException(CKR_PIN_LEN_RANGE),
+            "the login failed (%s), so either the PIN is wrong or the token cannot be reached");
+      }
       try {
         return task == Task.OPEN ? open(session) : findKey(session);
       } finally {
@@ -176,17 +212,10 @@ final class TokenChild {
   }
 
   private byte[] findKey(CryptokiSession session) throws TokenException {
-    if (task == Task.FIND_OR_GENERATE && labelled(session, CKO_PRIVATE_KEY).isEmpty()) {
-      if (selector.containsKey("id")) {
-        throw new TokenException(TokenProblem.FAILED, "no key has the URI's id= and object=");
-      }
-      try {
-        session.generateRsa(object, Envelope.random(TokenKey.ID_BYTES), BITS);
-      } catch (ProviderException tooLongForManyTpms) {
-        session.generateRsa(object, Envelope.random(TokenKey.ID_BYTES), MIN_BITS);
-      }
-    }
     List<Long> keys = labelled(session, CKO_PRIVATE_KEY);
+    if (keys.isEmpty() && task == Task.FIND_OR_GENERATE) {
+      keys = generate(session);
+    }
     if (keys.isEmpty()) {
       throw missing();
     }
@@ -197,7 +226,38 @@ final class TokenChild {
       throw unfit("can be exported");
     }
     return publicKey(session, keys.get(0))
-        .orElseThrow(() -> unfit("is no RSA key of 2048 bits or more"));
+        .orElseThrow(() -> unlessUnread(unfit("is no RSA key of 2048 bits or more")));
+  }
+
+  /** Makes the key. A call that failed may have made it, so a search precedes each further try. */
+  private List<Long> generate(CryptokiSession session) throws TokenException {
+    if (selector.containsKey("id")) {
+      throw new TokenException(TokenProblem.FAILED, "no key has the URI's id= and object=");
+    }
+    String cause = "";
+    // Many TPMs have only the shorter length, but one failure does not show that.
+    for (int bits : List.of(BITS, BITS, MIN_BITS)) {
+      try {
+        session.generateRsa(object, bits);
+        made = true;
+      } catch (CryptokiException e) {
+        cause = String.valueOf(e.getMessage());
+      }
+      List<Long> keys = labelled(session, CKO_PRIVATE_KEY);
+      if (!keys.isEmpty()) {
+        made = true;
+        return keys;
+      }
+      if (made) {
+        cause = "its new key has another label";
+        break;
+      }
+    }
+    made = false;
+    throw new TokenException(
+        TokenProblem.FAILED,
+        "the token did not make key '%s' (%s). If it cannot, add ;object=LABEL to the URI for an RSA key from the vendor's tool"
+            .formatted(object, cause));
   }
 
   /** Returns the wrapping key, followed by the content. */
@@ -217,18 +277,32 @@ final class TokenChild {
     } catch (IOException e) {
       throw new TokenException(TokenProblem.FAILED, "the token's result does not open the file");
     }
-    throw missing();
+    throw unlessUnread(missing());
   }
 
   /** Also looks at the public key's object, since a private key need not show its exponent. */
   private Optional<byte[]> publicKey(CryptokiSession session, long key) {
-    return session
-        .rsaNumbers(key)
+    return numbers(session, key)
         .or(
             () ->
-                labelled(session, CKO_PUBLIC_KEY).stream().findFirst().flatMap(session::rsaNumbers))
+                labelled(session, CKO_PUBLIC_KEY).stream()
+                    .findFirst()
+                    .flatMap(shown -> numbers(session, shown)))
         .filter(numbers -> numbers.getModulus().bitLength() >= MIN_BITS)
         .map(TokenChild::encoded);
+  }
+
+  private Optional<RSAPublicKeySpec> numbers(CryptokiSession session, long key) {
+    try {
+      return session.rsaNumbers(key);
+    } catch (CryptokiException e) {
+      unread = e;
+      return Optional.empty();
+    }
+  }
+
+  private TokenException unlessUnread(TokenException verdict) {
+    return unread == null ? verdict : explain(unread, "the token did not show its key (%s)");
   }
 
   private static byte[] encoded(RSAPublicKeySpec numbers) {
@@ -262,20 +336,28 @@ final class TokenChild {
         "key '%s' %s, so object= in the URI must name another".formatted(object, why));
   }
 
-  private TokenException explain(String code) {
-    if (code.equals("CKR_PIN_LOCKED")) {
-      return new TokenException(TokenProblem.LOCKED, "the token is locked");
+  /**
+   * @param otherwise the format for a code that is about neither the PIN nor the token's presence
+   */
+  private TokenException explain(ProviderException failure, String otherwise) {
+    boolean absent = description.isEmpty();
+    if (failure instanceof CryptokiException e) {
+      code = e.code();
+      absent |= e.isRemoval();
+      if (code == CKR_PIN_LOCKED) {
+        return new TokenException(TokenProblem.LOCKED, "the token is locked");
+      }
+      if (e.isAboutPin()) {
+        return new TokenException(
+            TokenProblem.WRONG_PIN,
+            code == CKR_PIN_EXPIRED
+                ? "the token refused an expired PIN"
+                : "the token refused the PIN");
+      }
     }
-    if (code.startsWith("CKR_PIN_")) {
-      return new TokenException(
-          TokenProblem.WRONG_PIN,
-          code.equals("CKR_PIN_EXPIRED")
-              ? "the token refused an expired PIN"
-              : "the token refused the PIN");
-    }
-    if (description.isEmpty() || code.matches(".*(REMOVED|NOT_PRESENT|HANDLE_INVALID)")) {
-      return new TokenException(TokenProblem.ABSENT, module + " reaches no token (" + code + ")");
-    }
-    return new TokenException(TokenProblem.FAILED, "the token failed (" + code + ")");
+    return absent
+        ? new TokenException(
+            TokenProblem.ABSENT, module + " reaches no token (" + failure.getMessage() + ")")
+        : new TokenException(TokenProblem.FAILED, otherwise.formatted(failure.getMessage()));
   }
 }

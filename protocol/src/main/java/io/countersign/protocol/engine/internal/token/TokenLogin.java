@@ -34,12 +34,17 @@ record TokenLogin(Path directory, TokenKey key) {
 
   /** Returns the wrapping key followed by the content. The caller wipes them. */
   byte[] open(Envelope envelope) throws IOException {
+    return open(envelope, TokenProcess::start);
+  }
+
+  byte[] open(Envelope envelope, TokenProcess.Starter starter) throws IOException {
     synchronized (REFUSED) {
       // The time comes first, or a PIN that is being corrected could be noted as refused.
       String saved = pinFile().toFile().lastModified() + " ";
       byte[] pin = pin();
       try {
-        return new TokenProcess(key.token(), pin, refusedBy(saved)).open(envelope);
+        return new TokenProcess(starter, key.token(), pin, key.description(), refusedBy(saved))
+            .open(envelope);
       } catch (TokenException e) {
         if (e.problem() != TokenProblem.WRONG_PIN) {
           throw e;

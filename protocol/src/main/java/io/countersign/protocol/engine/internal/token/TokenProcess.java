@@ -25,6 +25,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Calls a PKCS#11 token in a child process, {@link TokenChild}, with a time limit, so that a faulty
@@ -39,18 +40,39 @@ final class TokenProcess {
   /** The child's inherited variables. Others could make a token work in a shell but not a unit. */
   private static final Set<String> INHERITED = Set.of("PATH", "HOME", "LANG", "LC_ALL", "LC_CTYPE");
 
+  /** Starts the process that answers one request. */
+  interface Starter {
+    Process start(Token token) throws TokenException;
+  }
+
+  private final Starter starter;
   private final Token token;
   private final byte[] pin;
   private final String refusedBy;
-  private String description = "";
+  private String description;
+  private boolean made;
+  private long code;
 
   /**
+   * @param recorded the description of the token to choose if several match, or empty
    * @param refusedBy the description of a token that must not get this PIN again, or empty
    */
-  TokenProcess(Token token, byte[] pin, String refusedBy) {
+  TokenProcess(Starter starter, Token token, byte[] pin, String recorded, String refusedBy) {
+    this.description = recorded;
+    this.starter = starter;
     this.token = token;
     this.pin = pin;
     this.refusedBy = refusedBy;
+  }
+
+  /** Returns true if the last call made a key, even if it failed afterwards. */
+  boolean madeKey() {
+    return made;
+  }
+
+  /** Returns the PKCS#11 code with which the last call failed, or 0. */
+  long code() {
+    return code;
   }
 
   TokenKey key(boolean generate) throws IOException {
@@ -65,7 +87,7 @@ final class TokenProcess {
   }
 
   private byte[] call(TokenChild.Task task, byte[] file) throws IOException {
-    Process child = start();
+    Process child = starter.start(token);
     byte[] output = new byte[MAX_ANSWER_BYTES];
     try {
       FutureTask<Integer> exchange = new FutureTask<>(() -> exchange(child, task, file, output));
@@ -89,7 +111,12 @@ final class TokenProcess {
     }
   }
 
-  private Process start() throws TokenException {
+  /** Starts the child in this process's directory, on which a library's settings may depend. */
+  static Process start(Token token) throws TokenException {
+    return start(token, null);
+  }
+
+  static Process start(Token token, @Nullable File directory) throws TokenException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(SecretProcess.JAVA_OPTIONS);
@@ -104,7 +131,12 @@ final class TokenProcess {
       if (name.equals("java.io.tmpdir")
           || name.equals("jna.tmpdir")
           || name.startsWith("jna.boot.")) {
-        command.add("-D" + name + "=" + System.getProperty(name));
+        String value = System.getProperty(name, "");
+        command.add(
+            "-D"
+                + name
+                + "="
+                + (name.endsWith("tmpdir") ? new File(value).getAbsolutePath() : value));
       }
     }
     command.addAll(
@@ -113,7 +145,9 @@ final class TokenProcess {
             jarOf(TokenChild.class) + File.pathSeparator + jarOf(Native.class),
             TokenChild.class.getName()));
     ProcessBuilder builder =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD);
+        new ProcessBuilder(command)
+            .directory(directory)
+            .redirectError(ProcessBuilder.Redirect.DISCARD);
     builder.environment().keySet().removeIf(name -> !INHERITED.contains(name));
     builder.environment().putAll(token.environment());
     try {
@@ -133,7 +167,8 @@ final class TokenProcess {
   private int exchange(Process child, TokenChild.Task task, byte[] file, byte[] output)
       throws IOException {
     try (DataOutputStream out = new DataOutputStream(child.getOutputStream())) {
-      for (String text : List.of(task.name(), token.module(), token.object(), refusedBy)) {
+      for (String text :
+          List.of(task.name(), token.module(), token.object(), description, refusedBy)) {
         out.writeUTF(text);
       }
       out.writeInt(token.selector().size());
@@ -166,7 +201,10 @@ final class TokenProcess {
     DataInputStream in =
         new DataInputStream(new ByteArrayInputStream(output, start, length - start));
     String problem = in.readUTF();
-    description = in.readUTF();
+    String answering = in.readUTF();
+    description = answering.isEmpty() ? description : answering;
+    made = in.readBoolean();
+    code = in.readLong();
     byte[] result = new byte[in.readInt()];
     in.readFully(result);
     if (!problem.isEmpty()) {
@@ -176,7 +214,7 @@ final class TokenProcess {
           TokenProblem.valueOf(problem),
           new String(result, StandardCharsets.UTF_8).replaceAll("\\p{C}", "?")
               + (refused && padded ? " (it begins or ends with a space)" : ""),
-          description);
+          answering);
     }
     return result;
   }

@@ -96,7 +96,10 @@ public record TokenUri(
   }
 
   private static void add(
-      Map<String, String> attributes, String[] pair, List<String> known, TokenFailure.Factory<?> errors) {
+      Map<String, String> attributes,
+      String[] pair,
+      List<String> known,
+      TokenFailure.Factory<?> errors) {
     String name = pair[0].toLowerCase(Locale.ROOT);
     if (name.startsWith("pin-")) {
       throw errors.of(
@@ -113,7 +116,10 @@ public record TokenUri(
       String escaped = pair[1].replace("+", "%2B");
       value =
           name.equals("id")
-              ? HexFormat.of().formatHex(URLDecoder.decode(escaped, StandardCharsets.ISO_8859_1).getBytes(StandardCharsets.ISO_8859_1))
+              ? HexFormat.of()
+                  .formatHex(
+                      URLDecoder.decode(escaped, StandardCharsets.ISO_8859_1)
+                          .getBytes(StandardCharsets.ISO_8859_1))
               : URLDecoder.decode(escaped, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
       throw errors.of(name + " in the PKCS#11 URI has a stray %: write it as %25", e);

@@ -41,7 +41,7 @@ class ProtectedFilesIT {
   void aFileOpensOnlyWithItsToken() throws Exception {
     assertThat(SecretFile.read(write("plain"))).isEqualTo(SECRET);
     SoftToken token = SoftToken.in(hsm);
-    Protection.enrol(node, token.choice(), "amber");
+    token.choice().enrol(node, "amber");
     token.withdraw();
     Path identity = write("identity.pem");
     Path passphrase = write(ProtectedFiles.PASSPHRASE);
@@ -75,7 +75,7 @@ class ProtectedFilesIT {
     SoftToken token = SoftToken.in(hsm);
     token.tool("--pin " + SoftToken.PIN + " -k --key-type rsa:2048 --label countersign-amber");
     TokenKey adopted = token.choice().prove("amber", false);
-    Protection.adopt(node, token.choice(), adopted);
+    token.choice().adopt(node, adopted);
     Path file = write(ProtectedFiles.PASSPHRASE);
     Path pin = Files.writeString(new TokenLogin(node, adopted).pinFile(), "later");
     assertFails(file, TokenProblem.WRONG_PIN);
@@ -93,7 +93,7 @@ class ProtectedFilesIT {
   void aRefusalNamesASpaceAfterThePin() throws Exception {
     Token token = SoftToken.in(hsm).choice().tokenOf("amber");
     byte[] pin = (SoftToken.PIN + " ").getBytes(StandardCharsets.UTF_8);
-    assertThatThrownBy(() -> new TokenChoice(token, pin).prove("amber", false))
+    assertThatThrownBy(() -> new TokenChoice(token, pin, line -> {}).prove("amber", false))
         .hasMessageContaining("ends with a space");
   }
 
@@ -104,7 +104,7 @@ class ProtectedFilesIT {
         "--pin "
             + SoftToken.PIN
             + " -k --key-type rsa:2048 --extractable --label countersign-amber");
-    assertThatThrownBy(() -> Protection.enrol(node, token.choice(), "amber"))
+    assertThatThrownBy(() -> token.choice().enrol(node, "amber"))
         .hasMessageContaining("can be exported");
     assertThat(node).isEmptyDirectory();
   }
@@ -114,13 +114,15 @@ class ProtectedFilesIT {
   void aLibraryThatHangsOrDiesOnlyFailsTheCall() throws Exception {
     Token token = SoftToken.in(hsm).choice().tokenOf("amber");
     Token dying = new Token(token.module(), Map.of(), "k", Map.of("JAVA_TOOL_OPTIONS", "-Xnone"));
-    assertThatThrownBy(() -> new TokenProcess(dying, SECRET, "").key(false))
+    assertThatThrownBy(
+            () -> new TokenProcess(TokenProcess::start, dying, SECRET, "", "").key(false))
         .hasMessageContaining("without an answer");
 
     Files.delete(hsm.resolve("conf"));
     assertThat(new ProcessBuilder("mkfifo", hsm.resolve("conf").toString()).start().waitFor())
         .isZero();
-    assertThatThrownBy(() -> new TokenProcess(token, SECRET, "").key(false))
+    assertThatThrownBy(
+            () -> new TokenProcess(TokenProcess::start, token, SECRET, "", "").key(false))
         .hasMessageContaining("did not answer");
   }
 
@@ -142,7 +144,7 @@ class ProtectedFilesIT {
     byte[] unmarked = pin.getBytes(StandardCharsets.UTF_16LE);
     DurableFiles.replace(login.pinFile(), unmarked);
     assertThatThrownBy(login::pin).hasMessageContaining("must be UTF-8");
-    assertThatThrownBy(() -> new TokenChoice(none, unmarked).prove("amber", false))
+    assertThatThrownBy(() -> new TokenChoice(none, unmarked, line -> {}).prove("amber", false))
         .hasMessageContaining("must be UTF-8");
   }
 

@@ -12,7 +12,7 @@ import java.util.Map;
 /** A SoftHSM token in a directory of its own. */
 public record SoftToken(Path folder) {
   public static final String PIN = "pin-7391";
-  private static final String MODULE = "/usr/lib/softhsm/libsofthsm2.so";
+  static final String MODULE = "/usr/lib/softhsm/libsofthsm2.so";
 
   public static SoftToken in(Path folder) throws IOException, InterruptedException {
     assumeTrue(Boolean.getBoolean("countersign.ci") || Files.exists(Path.of(MODULE)));
@@ -27,7 +27,7 @@ public record SoftToken(Path folder) {
     run("pkcs11-tool --module " + MODULE + " --login " + arguments);
   }
 
-  private void run(String command) throws IOException, InterruptedException {
+  void run(String command) throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder(command.split(" ", -1));
     builder.environment().putAll(environment());
     assertThat(builder.start().waitFor()).as(command).isZero();
@@ -40,7 +40,8 @@ public record SoftToken(Path folder) {
   public TokenChoice choice() {
     return new TokenChoice(
         new Token(MODULE, Map.of("token", "t"), "", environment()),
-        PIN.getBytes(StandardCharsets.UTF_8));
+        PIN.getBytes(StandardCharsets.UTF_8),
+        line -> {});
   }
 
   public void withdraw() throws IOException {

@@ -42,7 +42,7 @@ public final class TokenOptions {
       throw new CommandFailure(ExitCode.LOCAL, "a token needs both --token and --token-pin-file");
     }
     if (read.isEmpty()) {
-      read = pinFile.map(file -> TokenChoices.of(uri, file, environment));
+      read = pinFile.map(file -> TokenChoices.of(uri, file, environment, Console::say));
     }
     read.ifPresent(one -> TokenReach.requireForUnits(one.tokenOf("")));
     return read;
