@@ -56,7 +56,16 @@ record TokenLocation(TokenUri uri) implements CardLocation {
   public ApproverCard create(String name, char[] pin) {
     Name.require("agent", name);
     requireFree(name);
-    return unlock(token(), name, pin, /* generate= */ true);
+    Cryptoki.Token token = token();
+    try {
+      return unlock(token, name, pin, /* generate= */ true);
+    } catch (CardException e) {
+      // With a PIV token, the login can fail before any key is made.
+      throw new CardException(
+          e.getMessage()
+              + ". A PIV token makes keys only with its own tool: see 'countersign card adopt'",
+          e);
+    }
   }
 
   @Override
@@ -74,13 +83,7 @@ record TokenLocation(TokenUri uri) implements CardLocation {
       return session.card(name);
     } catch (GeneralSecurityException | ProviderException | IllegalStateException e) {
       session.close();
-      CardException failure = session.failure(e);
-      throw generate
-          ? new CardException(
-              failure.getMessage()
-                  + ". A PIV token makes keys only with its own tool: see 'countersign card adopt'",
-              e)
-          : failure;
+      throw session.failure(e);
     }
   }
 

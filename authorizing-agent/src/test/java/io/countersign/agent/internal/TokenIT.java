@@ -119,6 +119,8 @@ class TokenIT {
     public static void main(String[] arguments) throws GeneralSecurityException, IOException {
       keepsAPassphrase();
       CardLocation location = CardLocation.parse("pkcs11:token=t?module-path=" + SOFTHSM);
+      assertThatThrownBy(() -> location.create("ada", "4321".toCharArray()))
+          .hasMessageContainingAll("wrong PIN", "countersign card adopt");
       location.create("ada", "1234".toCharArray()).close();
       assertThatThrownBy(() -> location.open("", "4321".toCharArray()))
           .hasMessageContaining("wrong PIN");

@@ -66,7 +66,7 @@ public final class TokenFailure {
     }
     if (Stream.of("REMOVED", "removed", "NOT_PRESENT", "HANDLE_INVALID", "SESSION_CLOSED")
         .anyMatch(code::contains)) {
-      return "was removed: insert it and run the command again";
+      return "was removed: insert it and run the command again. If a smart card is still inserted, on Linux start pcscd";
     }
     return "failed (" + Printable.of(code) + "): check that it is inserted, and try again";
   }

@@ -169,7 +169,7 @@ public record TokenUri(
       return Cryptoki.of(library).tokens();
     } catch (ProviderException e) {
       throw errors.of(
-          "PKCS#11 library %s does not work (%s): check its path and configuration"
+          "PKCS#11 library %s does not work (%s): check its path and configuration. For a smart card's library, insert the card, and on Linux start pcscd"
               .formatted(library, e.getMessage()),
           e);
     }
@@ -185,7 +185,8 @@ public record TokenUri(
     if (matching.isEmpty()) {
       throw errors.of(
           present.isEmpty()
-              ? library + " finds no initialized token: insert the card, or initialize it"
+              ? library
+                  + " finds no initialized token: insert the card, or initialize it. If a smart card is inserted, on Linux start pcscd"
               : "no token matches the URI: insert the card, or choose from: " + list(present));
     }
     return matching.get(0);
