@@ -20,7 +20,7 @@ import org.bouncycastle.math.ec.ECPoint;
  * Points are uncompressed.
  *
  * <p>Secrets: the scalar and the proofs' nonces, inside the engine. Timing: libcrypto's with the
- * openssl engine; not constant with the others.
+ * openssl engine; with the others the steps are fixed, but their field arithmetic branches.
  */
 final class SecretScalar {
   /** 128 bits more than q has, so that the remainder modulo q is uniform. */
@@ -53,7 +53,7 @@ final class SecretScalar {
         return NativeP256.INSTANCE.publicMultiple(reduced, point);
       }
     }
-    return decode(point).multiply(onHeap(scalar)).getEncoded(false);
+    return ECAlgorithms.multiplySecret(decode(point), onHeap(scalar)).getEncoded(false);
   }
 
   /** Returns the scalar as a key for ECDH, which the caller closes. */
