@@ -14,6 +14,8 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
+import java.math.BigInteger;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import org.bouncycastle.math.ec.ECPoint;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -121,6 +124,29 @@ class ArchitectureIT {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(DEVICE, AGENT, COORDINATOR, DEPLOY));
+  }
+
+  /** Java looks a file store up in the mount table, which a chroot may lack. */
+  @Test
+  void nothingNeedsAMountTable() {
+    check(
+        noClasses()
+            .should()
+            .dependOnClassesThat()
+            .areAssignableTo(FileStore.class)
+            .orShould()
+            .callMethod(Files.class, "getFileStore", Path.class));
+  }
+
+  /** The steps and table look-ups of that method follow the scalar's digits. */
+  @Test
+  void noEngineMultipliesAPointInTheDefaultWay() {
+    check(
+        noClasses()
+            .that()
+            .resideInAPackage(PROTOCOL)
+            .should()
+            .callMethod(ECPoint.class, "multiply", BigInteger.class));
   }
 
   @Test

@@ -4,6 +4,7 @@ import io.countersign.coordinator.journal.internal.EventLookup;
 import io.countersign.coordinator.journal.internal.EventSource.Event;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.io.FileAccess;
+import io.countersign.protocol.internal.io.FreeSpace;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -70,7 +71,7 @@ final class ArchiveWriter {
   }
 
   private void flush() throws IOException {
-    if (Files.getFileStore(file).getUsableSpace() < FileJournalStore.RESERVE_BYTES) {
+    if (FreeSpace.of(file) < FileJournalStore.RESERVE_BYTES) {
       throw new IOException(
           "an archive would leave less than %d MiB free in %s"
               .formatted(FileJournalStore.RESERVE_BYTES >> 20, file.resolveSibling("")));

@@ -2,6 +2,7 @@ package io.countersign.coordinator.journal;
 
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.io.FileAccess;
+import io.countersign.protocol.internal.io.FreeSpace;
 import io.countersign.protocol.log.FolderLock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -180,7 +181,7 @@ public final class FileJournalStore implements JournalStore {
   public Optional<Successor> successor() throws IOException {
     Path next = folder.resolve(SUCCESSOR);
     Files.deleteIfExists(next);
-    long free = Files.getFileStore(folder).getUsableSpace();
+    long free = FreeSpace.of(folder);
     if (free - RESERVE_BYTES < length) {
       throw new IOException(
           "a copy may need " + (length + RESERVE_BYTES) + " bytes, and " + free + " are free");

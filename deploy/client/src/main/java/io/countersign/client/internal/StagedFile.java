@@ -52,8 +52,8 @@ public final class StagedFile implements AutoCloseable {
     }
   }
 
-  private static boolean hasModes(Path file) throws IOException {
-    return Files.getFileStore(file).supportsFileAttributeView("posix");
+  private static boolean hasModes(Path file) {
+    return file.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
   /** Publishes the file, and fails if the target exists. */

@@ -49,7 +49,7 @@ public final class FileAccess {
   public static void publish(Path file) throws IOException {
     if (usesAcls(file)) {
       Acls.inherit(file);
-    } else if (Files.getFileStore(file).supportsFileAttributeView("posix")) {
+    } else if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     }
   }

@@ -2,6 +2,7 @@ package io.countersign.admin.internal.backup;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.protocol.internal.io.FreeSpace;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -223,7 +224,7 @@ final class BackupStore {
   /** Copies a file to {@code target}, which only its owner can read. A failure leaves no part. */
   void fetch(Stored file, Path target) throws IOException, InterruptedException {
     Path directory = Objects.requireNonNull(target.toAbsolutePath().getParent());
-    if (file.size() > Files.getFileStore(directory).getUsableSpace()) {
+    if (file.size() > FreeSpace.of(directory)) {
       throw failure(
           "lists %s with %d bytes, which do not fit into %s: make room there"
               .formatted(file.name(), file.size(), directory));

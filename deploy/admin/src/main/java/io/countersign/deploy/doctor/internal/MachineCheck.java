@@ -6,9 +6,9 @@ import io.countersign.protocol.engine.EngineReport;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.internal.NativeFolder;
 import io.countersign.protocol.internal.ed25519.Sodium;
+import io.countersign.protocol.internal.io.FreeSpace;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -57,7 +57,7 @@ final class MachineCheck {
 
   private static Diagnosis disk(Path folder) {
     try {
-      long free = Files.getFileStore(folder).getUsableSpace();
+      long free = FreeSpace.of(folder);
       String text = free / MEBI + " MiB are free for " + folder;
       if (free < LEAST_FREE) {
         return Diagnoses.wrong(

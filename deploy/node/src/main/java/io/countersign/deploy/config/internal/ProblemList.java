@@ -170,9 +170,7 @@ public class ProblemList {
         return true; // A file system without POSIX modes relies on its own access control.
       }
       Set<PosixFilePermission> given = Files.getPosixFilePermissions(path);
-      // Finding the file store reads the table of mounts, so that comes last.
-      if (given.stream().anyMatch(unwanted::contains)
-          && Files.getFileStore(path).supportsFileAttributeView(PosixFileAttributeView.class)) {
+      if (given.stream().anyMatch(unwanted::contains)) {
         permission(
             what
                 + " "
