@@ -1,5 +1,6 @@
 package io.countersign.protocol.engine;
 
+import io.countersign.protocol.engine.internal.NativeFolder;
 import java.security.Provider;
 import java.util.Optional;
 import org.conscrypt.Conscrypt;
@@ -28,6 +29,7 @@ public final class FastProvider {
     static final Loaded LOADED = load();
 
     private static Loaded load() {
+      NativeFolder.removeLeftovers();
       try {
         Conscrypt.Version version = Conscrypt.version();
         return new Loaded(

@@ -1,5 +1,6 @@
 package io.countersign.protocol.engine.internal;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,8 +11,8 @@ import java.util.List;
  * temporary folder, is mounted {@code noexec} on hardened hosts, and then neither loads.
  */
 public final class NativeFolder {
-  private static final List<String> PROPERTIES =
-      List.of("jna.tmpdir", "org.conscrypt.native.workdir");
+  private static final String CONSCRYPT = "org.conscrypt.native.workdir";
+  private static final List<String> PROPERTIES = List.of("jna.tmpdir", CONSCRYPT);
 
   private NativeFolder() {}
 
@@ -28,6 +29,25 @@ public final class NativeFolder {
       if (System.getProperty(property) == null) {
         System.setProperty(property, fallback.toAbsolutePath().toString());
       }
+    }
+  }
+
+  /**
+   * Removes Conscrypt's libraries of earlier processes, which Windows did not let them delete. One
+   * that is in use resists, and one of the last minute may be about to be loaded.
+   */
+  public static void removeLeftovers() {
+    if (File.separatorChar == '\\') {
+      removeLeftovers(
+          new File(System.getProperty(CONSCRYPT, System.getProperty("java.io.tmpdir"))),
+          System.currentTimeMillis() - 60_000);
+    }
+  }
+
+  static void removeLeftovers(File folder, long before) {
+    File[] found = folder.listFiles((in, name) -> name.matches("conscrypt_openjdk_jni-.*\\.dll"));
+    for (File file : found == null ? new File[0] : found) {
+      boolean unused = file.lastModified() < before && file.delete();
     }
   }
 
