@@ -4,6 +4,7 @@ import io.countersign.deploy.cli.internal.help.CommandTree;
 import io.countersign.deploy.cli.internal.terminal.Arguments;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -48,6 +49,8 @@ public final class CountersignCommand implements Runnable {
     return line
         // A file may be named '@x', and its content must not be read as options.
         .setExpandAtFiles(false)
+        // Picocli's own converter drops the cause of a failure.
+        .registerConverter(Path.class, Path::of)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .setExecutionStrategy(
             parsed -> {

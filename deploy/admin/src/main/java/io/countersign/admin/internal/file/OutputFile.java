@@ -7,6 +7,7 @@ import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -102,6 +103,11 @@ public final class OutputFile {
     return name;
   }
 
+  /** Returns true if the name ends with a separator, of which Windows has two. */
+  public static boolean namesDirectory(String name) {
+    return name.endsWith("/") || name.endsWith(File.separator);
+  }
+
   private static OutputFile resolve(String name, Existing existing) throws IOException {
     if (name.equals(STANDARD_OUTPUT)) {
       return new OutputFile(name, Streams.STANDARD_OUTPUT, Kind.STANDARD_OUTPUT, existing);
@@ -109,7 +115,7 @@ public final class OutputFile {
     Path given = Path.of(name);
     // The kernel follows the links first, so that its rules for links in shared folders apply.
     Optional<BasicFileAttributes> found = attributes(given);
-    if (name.endsWith("/") || found.filter(BasicFileAttributes::isDirectory).isPresent()) {
+    if (namesDirectory(name) || found.filter(BasicFileAttributes::isDirectory).isPresent()) {
       throw new AdminException(Reason.LOCAL, name + " is a directory: name a file");
     }
     Path target = Streams.followLinks(given);

@@ -13,6 +13,7 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.SystemPlace;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,7 +54,9 @@ public record RingHome(Path home, String ring, Listener listener) {
                   : ". For the nodes of the Debian package, run the command with sudo and --home %s. Otherwise "
                       .formatted(packaged.home()))
               + (others.isEmpty() ? "" : "name one of " + others + " with --ring, or ")
-              + "create and start it with countersign up");
+              + (FileAccess.usesAcls(home)
+                  ? "make a requester with 'countersign node new NAME --role requester'"
+                  : "create and start it with countersign up"));
     }
     return folder;
   }
@@ -105,6 +108,9 @@ public record RingHome(Path home, String ring, Listener listener) {
    * not read the files, and could redirect the writes with links.
    */
   public static Path requireOwn(Path home) throws IOException {
+    if (FileAccess.usesAcls(home)) {
+      return home; // On Windows, root is a name like any other, and there is no sudo.
+    }
     String owner = Files.exists(home) ? Files.getOwner(home).getName() : "root";
     if (System.getProperty("user.name").equals("root") && !owner.equals("root")) {
       throw new AdminException(

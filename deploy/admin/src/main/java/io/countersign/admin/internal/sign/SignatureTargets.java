@@ -72,7 +72,7 @@ public record SignatureTargets(String output, boolean evidence, boolean force) {
   }
 
   boolean isDirectory() {
-    return output.endsWith("/");
+    return OutputFile.namesDirectory(output);
   }
 
   /** Returns the name of a document's result, and creates nothing. */

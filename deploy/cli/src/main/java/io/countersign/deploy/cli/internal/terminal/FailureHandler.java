@@ -21,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
@@ -57,6 +58,9 @@ public final class FailureHandler
   public int handleParseException(CommandLine.ParameterException failure, String[] arguments) {
     CommandLine command = failure.getCommandLine();
     String message = LOGIN.matcher(Causes.of(failure)).replaceAll("://...@");
+    if (failure.getCause() instanceof InvalidPathException name) {
+      message = sentence(name);
+    }
     List<String> suggestions = List.of();
     if (failure instanceof CommandLine.UnmatchedArgumentException unknown
         && !unknown.getUnmatched().isEmpty()) {
@@ -174,6 +178,9 @@ public final class FailureHandler
     if (failure instanceof FileAlreadyExistsException e) {
       return e.getFile() + " exists already" + (e.getReason() == null ? "" : ": " + e.getReason());
     }
+    if (failure instanceof InvalidPathException e) {
+      return invalidName(e.getInput());
+    }
     if (failure instanceof InterruptedException) {
       return "interrupted";
     }
@@ -195,6 +202,17 @@ public final class FailureHandler
       return INPUT_OR_OUTPUT + Causes.of(failure);
     }
     return "internal error, please report it: " + trace(failure);
+  }
+
+  /** On Windows, a pattern without a match arrives as it was typed, and is no valid name. */
+  private static String invalidName(String name) {
+    if (name.contains("\"")) {
+      return name
+          + " cannot be a file's name. Windows takes \\\" for a quotation mark: end a quoted directory with / instead";
+    }
+    return name.contains("*") || name.contains("?")
+        ? name + " matches no file: correct the pattern, or name the file"
+        : name + " cannot be a file's name on this system: check its characters";
   }
 
   private static String trace(Throwable failure) {
