@@ -8,6 +8,16 @@ fail() {
   exit "${2:-1}"
 }
 
+# Bash 3 must be able to read the script as far as this check.
+system=$(uname)
+[ "$system" = Linux ] || fail "this Action runs only on Linux, and this runner has $system: pass the files in an artifact to a job with 'runs-on: ubuntu-latest'"
+mapfile -d '' </dev/null 2>/dev/null || fail "this Action needs bash 4.4 or later, and this runner has $BASH_VERSION: install a newer one in an earlier step"
+for tool in curl jq unzip; do
+  command -v "$tool" >/dev/null || fail "this runner lacks $tool: install it in an earlier step"
+done
+{ realpath --zero . && xargs --null --no-run-if-empty </dev/null && find . -maxdepth 0 -printf ''; } >/dev/null 2>&1 ||
+  fail "this Action needs GNU's coreutils and findutils: install them in an earlier step"
+
 install_client() {
   local url=${SIGN_CLIENT_URL:-${COUNTERSIGN_CLIENT_URL:-}} pinned=${SIGN_CLIENT_SHA256:-${COUNTERSIGN_CLIENT_SHA256:-}} actual
   [[ -n $url && $pinned =~ ^[[:xdigit:]]{64}$ ]] || fail "set client-url to the client archive's address, and client-sha256 to its 64 hexadecimal digits"
