@@ -49,6 +49,7 @@ public record SetupRun(
     Listener listener) {
   private static final Duration START = Duration.ofMinutes(10);
   private static final Duration FIRST_BACKUPS = Duration.ofMinutes(2);
+  private static final Duration APPROVE_AGAIN = Duration.ofSeconds(10);
   private static final Duration POLL = Duration.ofSeconds(2);
 
   /** A request of a round, and its state. */
@@ -173,9 +174,7 @@ public record SetupRun(
       return outcome;
     }
     if (trial.isPresent()) {
-      trial.get().approve(open, connection);
-      listener.progress("the trial cards have approved " + subject);
-      return worst(round.ask(patience, Listener.SILENT));
+      return approveByTrialCards(trial.get(), subject, round, open);
     }
     listener.progress("To approve " + subject + ", two people each run:");
     listener.progress(
@@ -183,6 +182,29 @@ public record SetupRun(
             .formatted(
                 String.join(" ", open), isOnOneMachine() ? connection : connection.getFileName()));
     return worst(round.ask(patience, listener));
+  }
+
+  /** Approves until the round ends, as a device that has just started may ask for it again. */
+  private Outcome approveByTrialCards(
+      TrialSetup people, String subject, Round round, List<String> open)
+      throws IOException, InterruptedException {
+    Deadline end = Deadline.after(patience);
+    Outcome outcome;
+    do {
+      people.approve(open, connection);
+      outcome = worst(round.ask(shorter(end.remaining(), APPROVE_AGAIN), Listener.SILENT));
+    } while (outcome.isUnfinished() && !end.hasPassed());
+    listener.progress("the trial cards have approved " + subject);
+    if (outcome.isUnfinished()) {
+      listener.progress(
+          "the ring has not finished signing: see why with 'countersign request show %s', and repeat this command"
+              .formatted(open.get(0)));
+    }
+    return outcome;
+  }
+
+  private static Duration shorter(Duration one, Duration other) {
+    return one.compareTo(other) < 0 ? one : other;
   }
 
   /** Returns a final failure before one that time may cure. */
@@ -225,7 +247,7 @@ public record SetupRun(
 
   /** Returns the nodes whose first backup has not been confirmed in time. */
   private List<String> awaitBackups(Session session) throws IOException, InterruptedException {
-    Deadline end = Deadline.after(patience.compareTo(FIRST_BACKUPS) < 0 ? patience : FIRST_BACKUPS);
+    Deadline end = Deadline.after(shorter(patience, FIRST_BACKUPS));
     for (boolean first = true; ; first = false) {
       List<String> unsaved =
           Backups.list(folder, session).stream()
