@@ -6,7 +6,7 @@
 # --list prints the sources that they would read.
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
-passed=9a3f260f89812e99cc316ee55d9ed1d499ab8a17
+passed=911f7023510139214ed6a432458732ed66482601
 
 has_passed_commit() { git cat-file -e "$passed^{commit}" 2>/dev/null || git fetch --quiet origin "$passed"; }
 files() { git -c core.quotePath=false ls-files --cached --others --exclude-standard -- "$@"; }
