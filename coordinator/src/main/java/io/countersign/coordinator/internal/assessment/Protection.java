@@ -24,7 +24,7 @@ public record Protection(
     String risk,
     List<Step> steps) {
 
-  /** Whether a ring has a protection. Only {@link #LACKS} counts against it. */
+  /** The state of a protection in a ring. Only {@link #LACKS} counts as missing. */
   public enum State {
     HAS,
     LACKS,

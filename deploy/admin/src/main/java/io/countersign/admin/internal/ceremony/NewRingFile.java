@@ -51,7 +51,7 @@ public record NewRingFile(
     Optional<ChosenVersion> version,
     Optional<Recommended> recommended) {
 
-  /** What the recommended ring has in place of {@code key} and {@code type}. */
+  /** The recommended ring's settings, which replace {@code key} and {@code type}. */
   public record Recommended(ReleaseKeys keys, SetupBlock setup) {}
 
   private static final String HEADING = "No ring file was written";

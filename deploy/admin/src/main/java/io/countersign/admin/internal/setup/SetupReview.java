@@ -22,7 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What a team reads about the recommended ring before any key is made. */
+/** The summary of the recommended ring that a team reads before any key is made. */
 public record SetupReview(Plan plan, SetupBlock setup) {
 
   /** Refuses what would otherwise fail only after the ceremony. */

@@ -31,7 +31,7 @@ public record TokenUri(
   private static final List<String> KNOWN =
       List.of("token", "serial", "manufacturer", "model", "object", "module-path");
 
-  /** What tools add to the URI of a key. The value of {@code id} is kept in hex. */
+  /** The attributes that tools add to a key's URI. The value of {@code id} is kept in hex. */
   private static final List<String> OF_KEY = List.of("id", "type");
 
   /** These describe the library, which its path already selects. */
