@@ -10,6 +10,8 @@ for part in hosts-snapshot sites-typed sites-quick sites-softhsm sites-backups s
   # shellcheck source=/dev/null
   . "$(dirname "${BASH_SOURCE[0]}")/$part.sh"
 done
+# The last commands that the set-up makes needless on protect-a-device.md and back-up-and-restore.md.
+tokens_are_set_up='read -rsp' backups_are_set_up='backup seal'
 
 amend_ring_file() {
   on user@ada "cat >keys && sed -i -e 's/name = packages, /&unlock = request, /' -e '/name = swa, /r keys' ring.conf && rm keys" <<'END'

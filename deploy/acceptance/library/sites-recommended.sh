@@ -16,8 +16,6 @@ prepare_hosts() {
   on runner 'openssl genrsa -out issuer.key 2048'
   start_issuer ada
 }
-# The last commands that the set-up makes needless on protect-a-device.md and back-up-and-restore.md.
-tokens_are_set_up='read -rsp' backups_are_set_up='backup seal'
 
 # describe_ring [OPTIONS]: the people make their cards, and Ada writes the ring file and opens the table.
 describe_ring() {

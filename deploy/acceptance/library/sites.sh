@@ -7,6 +7,7 @@
 . "$(dirname "${BASH_SOURCE[0]}")/hosts-page.sh"
 # shellcheck source=jit.sh
 . "$root/deploy/acceptance/library/jit.sh"
+# shellcheck disable=SC2034 # The checks use it.
 guides=$root/deploy/docs/guides
 page=$root/deploy/docs/setup/plain-ring.md
 
