@@ -62,7 +62,7 @@ public final class FurtherKeysReader {
     }
     problems.throwIfAny(heading);
     HoconFields fields =
-        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems);
+        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems.list());
     int version = fields.number("version");
     String name = fields.text("ring");
     String lead = fields.text("lead");

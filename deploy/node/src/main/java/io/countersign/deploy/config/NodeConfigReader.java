@@ -48,7 +48,7 @@ public final class NodeConfigReader {
     Problems problems = new Problems();
     String heading = CommonReader.heading(file);
     NodeConfig config =
-        CommonReader.parse(file, problems, fields -> read(fields, problems))
+        CommonReader.parse(file, problems.list(), fields -> read(fields, problems))
             .orElseThrow(() -> problems.failure(heading));
     if (config.role() == Role.DEVICE && NodeConfigs.device(config).isErased()) {
       throw new ConfigException(
@@ -75,7 +75,7 @@ public final class NodeConfigReader {
     Problems problems = new Problems();
     String heading = "Requests cannot be made with " + file;
     Requester requester =
-        CommonReader.parse(file, problems, fields -> client(fields, problems))
+        CommonReader.parse(file, problems.list(), fields -> client(fields, problems))
             .orElseThrow(() -> problems.failure(heading));
     ClientConfig read = requester.config();
     problems.trusted("ring record", read.recordFile());
@@ -87,12 +87,12 @@ public final class NodeConfigReader {
   }
 
   private static Requester client(HoconFields fields, Problems problems) {
-    CommonReader.version(fields, problems);
-    String ring = CommonReader.name(fields, "ring", problems);
-    String requester = CommonReader.name(fields, "requester", problems);
+    CommonReader.version(fields, problems.list());
+    String ring = CommonReader.name(fields, "ring", problems.list());
+    String requester = CommonReader.name(fields, "requester", problems.list());
     HoconFields record = fields.object("record");
     Path recordFile = record.path("file");
-    Octets pin = CommonReader.pin(record.text("sha256"), problems);
+    Octets pin = CommonReader.pin(record.text("sha256"), problems.list());
     Optional<StateFile> state =
         record.has("state")
             ? Optional.of(state(record.object("state"), problems))
@@ -113,13 +113,13 @@ public final class NodeConfigReader {
     StateFile state =
         new StateFile(
             fields.path("file"),
-            CommonReader.sha256("record.state.sha256", fields.text("sha256"), problems));
+            CommonReader.sha256("record.state.sha256", fields.text("sha256"), problems.list()));
     fields.close();
     return state;
   }
 
   static ClientConfig.Coordinator coordinator(HoconFields api, Problems problems) {
-    String name = CommonReader.name(api, "coordinator", problems);
+    String name = CommonReader.name(api, "coordinator", problems.list());
     Endpoint endpoint = api.endpoint();
     api.close();
     return new ClientConfig.Coordinator(name, endpoint);
@@ -128,7 +128,7 @@ public final class NodeConfigReader {
   private static NodeConfig read(HoconFields fields, Problems problems) {
     String word = fields.text("role");
     if (word.equals(Role.DEVICE.label())) {
-      return NodeConfigs.of(DeviceReader.read(fields, problems));
+      return NodeConfigs.of(DeviceReader.read(fields, problems.list()));
     }
     // An unknown role is reported with the role's own settings.
     Role role =
@@ -136,8 +136,8 @@ public final class NodeConfigReader {
             .filter(one -> one.label().equals(word))
             .findFirst()
             .orElse(Role.AGENTS);
-    BindReader local = new BindReader(fields, problems);
-    CommonConfig common = CommonReader.read(fields, role, local, problems);
+    BindReader local = new BindReader(fields, problems.list());
+    CommonConfig common = CommonReader.read(fields, role, local, problems.list());
     Part part = part(word, fields, local, problems);
     Optional<Endpoint> api =
         part instanceof CoordinatorPart coordinator
@@ -162,7 +162,7 @@ public final class NodeConfigReader {
       }
       case "message-server" -> {
         HoconFields server = fields.object("message-server");
-        Part part = new MessageServerPart(GuardReader.lockOut(server, problems));
+        Part part = new MessageServerPart(GuardReader.lockOut(server, problems.list()));
         server.close();
         return part;
       }
@@ -177,7 +177,9 @@ public final class NodeConfigReader {
                     .toList(),
                 heartbeat.has("software")
                     ? heartbeat.texts("software").stream()
-                        .map(hash -> CommonReader.sha256("heartbeat.software", hash, problems))
+                        .map(
+                            hash ->
+                                CommonReader.sha256("heartbeat.software", hash, problems.list()))
                         .toList()
                     : List.of());
         heartbeat.close();
@@ -210,7 +212,8 @@ public final class NodeConfigReader {
 
   private static NodeConfig.Target target(HoconFields fields, Problems problems) {
     NodeConfig.Target target =
-        new NodeConfig.Target(CommonReader.name(fields, "device", problems), fields.endpoint());
+        new NodeConfig.Target(
+            CommonReader.name(fields, "device", problems.list()), fields.endpoint());
     fields.close();
     return target;
   }
@@ -235,7 +238,7 @@ public final class NodeConfigReader {
     List<CardFiles> hosted = new ArrayList<>();
     List<String> people = new ArrayList<>();
     for (HoconFields fields : cards) {
-      String agent = CommonReader.name(fields, "agent", problems);
+      String agent = CommonReader.name(fields, "agent", problems.list());
       String policy = fields.oneOf("policy", "auto", List.of("auto", "refuse", AgentState.ASK));
       if (!policy.equals(AgentState.ASK)) {
         hosted.add(new CardFiles(agent, fields.path("card"), fields.path("pin-file"), policy));
@@ -255,10 +258,10 @@ public final class NodeConfigReader {
 
   private static void checkFiles(NodeConfig config, Problems problems) {
     if (config.part() instanceof DevicePart) {
-      DeviceReader.checkFiles(NodeConfigs.device(config), problems);
+      DeviceReader.checkFiles(NodeConfigs.device(config), problems.list());
       return;
     }
-    CommonReader.checkFiles(NodeConfigs.common(config), problems);
+    CommonReader.checkFiles(NodeConfigs.common(config), problems.list());
     if (config.part() instanceof AgentsPart agents) {
       for (CardFiles card : agents.cards()) {
         problems.secret("card of " + card.agent(), card.card());

@@ -6,6 +6,9 @@ import io.countersign.deploy.config.internal.NodeConfigs;
 import io.countersign.deploy.config.internal.OwnKeys;
 import io.countersign.deploy.config.internal.StateCache;
 import io.countersign.deploy.config.internal.VerifiedRecords;
+import io.countersign.deploy.tls.TlsKeys;
+import io.countersign.protocol.engine.AgreementKey;
+import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -21,9 +24,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Secrets: the identity key, a node's agreement key and the TLS key. {@link #close} erases the
  * first two.
  */
-public final class NodeKeys extends OwnKeys {
+public final class NodeKeys implements AutoCloseable {
+  private final OwnKeys keys;
+
   private NodeKeys(OwnKeys keys) {
-    super(keys);
+    this.keys = keys;
   }
 
   /**
@@ -69,7 +74,7 @@ public final class NodeKeys extends OwnKeys {
             NodeConfigs.common(config),
             known,
             ring -> checkShape(config, ring, problems),
-            problems,
+            problems.list(),
             clock),
         problems);
   }
@@ -101,6 +106,47 @@ public final class NodeKeys extends OwnKeys {
     return openWith(sources, (first, pin) -> cache.load(), clock);
   }
 
+  public Ring ring() {
+    return keys.ring();
+  }
+
+  /** Returns this party's store of the configuration records after record 0. */
+  public RecordFolder records() {
+    return keys.records();
+  }
+
+  public IdentitySigner identity() {
+    return keys.identity();
+  }
+
+  /**
+   * Returns a node's agreement key.
+   *
+   * @throws IllegalStateException for a client
+   */
+  public AgreementKey agreement() {
+    return keys.agreement();
+  }
+
+  public TlsKeys tls() {
+    return keys.tls();
+  }
+
+  /** Returns the same keys for the code that all roles share. Their type is internal. */
+  public OwnKeys own() {
+    return keys;
+  }
+
+  @Override
+  public void close() {
+    keys.close();
+  }
+
+  @Override
+  public String toString() {
+    return "NodeKeys[redacted]";
+  }
+
   private static NodeKeys openWith(Sources sources, KeyReader.Loader loader, Clock clock) {
     Problems problems = new Problems();
     KeyFiles files =
@@ -112,7 +158,7 @@ public final class NodeKeys extends OwnKeys {
             sources.identity(),
             sources.agreement(),
             NodeConfigs.tls(sources.tls()));
-    return require(KeyReader.ofParty(files, loader, problems, clock), problems);
+    return require(KeyReader.ofParty(files, loader, problems.list(), clock), problems);
   }
 
   private static NodeKeys require(Optional<OwnKeys> keys, Problems problems) {
@@ -137,11 +183,11 @@ public final class NodeKeys extends OwnKeys {
       SchedulingNames.check(coordinator.scheduling(), ring, problems);
     }
     if (config.part() instanceof NodeConfig.DevicePart) {
-      KeyReader.checkDevice(NodeConfigs.device(config), ring, problems);
+      KeyReader.checkDevice(NodeConfigs.device(config), ring, problems.list());
     }
     if (config.part() instanceof NodeConfig.ServicePart service) {
       KeyReader.checkGuard(
-          NodeConfigs.common(config), ring, service.guard().isPresent(), "listen", problems);
+          NodeConfigs.common(config), ring, service.guard().isPresent(), "listen", problems.list());
     }
   }
 }

@@ -92,7 +92,7 @@ public record NotifyConfig(
             Hocon.parse(file, problems::add),
             "",
             Objects.requireNonNull(file.toAbsolutePath().getParent()),
-            problems);
+            problems.list());
     problems.throwIfAny(heading);
     if (!fields.has("webhook") && !fields.has("mail") && CHATS.stream().noneMatch(fields::has)) {
       problems.add(
@@ -101,7 +101,7 @@ public record NotifyConfig(
     NotifyConfig config =
         new NotifyConfig(
             fields.has("webhook")
-                ? GuardReader.webhookUrl("webhook", fields.text("webhook"), problems)
+                ? GuardReader.webhookUrl("webhook", fields.text("webhook"), problems.list())
                 : Optional.empty(),
             fields.has("mail")
                 ? Optional.of(mail(fields.object("mail"), problems))
@@ -118,7 +118,7 @@ public record NotifyConfig(
     Map<String, URI> chats = new TreeMap<>();
     for (String chat : CHATS) {
       if (fields.has(chat)) {
-        GuardReader.webhookUrl(chat, fields.text(chat), problems)
+        GuardReader.webhookUrl(chat, fields.text(chat), problems.list())
             .ifPresent(url -> chats.put(chat, url));
       }
     }
@@ -180,7 +180,7 @@ public record NotifyConfig(
         new Login(
             mail.text("user"),
             oauth.path("client-secret-file"),
-            GuardReader.webhookUrl("mail.oauth.token-url", url, problems)
+            GuardReader.webhookUrl("mail.oauth.token-url", url, problems.list())
                 .map(tokenUrl -> new OAuthClient(tokenUrl, id, scope)));
     oauth.close();
     return login;

@@ -78,7 +78,7 @@ public final class RingFileReader {
     }
     problems.throwIfAny(heading);
     HoconFields fields =
-        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems);
+        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems.list());
     int version = fields.number("version");
     if (version < 1 || version > LATEST_VERSION) {
       problems.add(
@@ -109,7 +109,7 @@ public final class RingFileReader {
         fields.has("manufacturers")
             ? fields.objects("manufacturers").stream().map(this::manufacturer).toList()
             : List.of();
-    Optional<SetupBlock> setup = SetupBlock.read(fields, problems);
+    Optional<SetupBlock> setup = SetupBlock.read(fields, problems.list());
     fields.close();
     List<Plan.Agent> entitled = policy.limited(keyFields.entitled(agents, keys), keys);
     PlanAccess access =
@@ -123,7 +123,9 @@ public final class RingFileReader {
                 + RecommendedRing.VERSION.ringFile()
                 + "' at the top of the file");
       } else if (problems.isEmpty()) {
-        setup.get().check(access.policy(), seats.stream().map(Plan.Seat::name).toList(), problems);
+        setup
+            .get()
+            .check(access.policy(), seats.stream().map(Plan.Seat::name).toList(), problems.list());
       }
       access = access.asRecommended();
     }

@@ -28,7 +28,7 @@ public final class RulesFile {
             : ConfigFactory.empty();
     problems.throwIfAny(heading);
     HoconFields fields =
-        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems);
+        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems.list());
     int version = fields.number("version");
     if (version != VERSION) {
       problems.add("version is " + version + ", and this program reads version " + VERSION);

@@ -18,7 +18,7 @@ record ServiceBlocks(Map<String, Config> blocks, Path base) implements NodeConfi
   public <T> T read(String name, BiFunction<Section, Problems, T> reader) {
     Problems problems = new Problems();
     Config block = blocks.getOrDefault(name, ConfigFactory.empty());
-    HoconFields fields = new HoconFields(block, "service." + name + ".", base, problems);
+    HoconFields fields = new HoconFields(block, "service." + name + ".", base, problems.list());
     T read = reader.apply(fields, problems);
     fields.close();
     problems.throwIfAny("This node cannot start with service." + name + " in its node.conf");

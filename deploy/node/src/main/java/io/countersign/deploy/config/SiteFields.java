@@ -39,7 +39,7 @@ final class SiteFields {
     List<Site> sites = new ArrayList<>();
     Set<String> names = new HashSet<>();
     for (HoconFields entry : entries) {
-      int before = problems.count();
+      int before = problems.list().count();
       String name = entry.text("name");
       List<String> hosts = entry.texts("hosts");
       Optional<Integer> port =
@@ -47,13 +47,13 @@ final class SiteFields {
       boolean coordinator = entry.flag("coordinator", !placed);
       placed |= coordinator;
       boolean approvers = entry.flag("approvers", false);
-      if (problems.count() == before) {
+      if (problems.list().count() == before) {
         Site.problems(name, hosts, port, approvers).forEach(problems::add);
         if (!names.add(name)) {
           problems.add("site " + Name.printable(name) + " is listed twice: rename one");
         }
       }
-      if (problems.count() == before) {
+      if (problems.list().count() == before) {
         sites.add(new Site(name, hosts, port, coordinator, approvers));
       }
       entry.close();

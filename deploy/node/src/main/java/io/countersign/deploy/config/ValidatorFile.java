@@ -41,7 +41,7 @@ public record ValidatorFile(
             : ConfigFactory.empty();
     problems.throwIfAny(heading);
     HoconFields fields =
-        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems);
+        new HoconFields(config, "", file.toAbsolutePath().resolveSibling(""), problems.list());
     if (fields.number("version") != VERSION) {
       problems.add("this program reads only version " + VERSION);
     }

@@ -79,7 +79,7 @@ public final class DrilledDevice implements AutoCloseable {
     ShareVault vault = ShareVault.closed(engine);
     GuardSetup guard =
         GuardParts.open(
-            NodeConfigs.device(config), keys, vault, opening, log, AlarmSink.NONE, clock);
+            NodeConfigs.device(config), keys.own(), vault, opening, log, AlarmSink.NONE, clock);
     return new DrilledDevice(
         keys, log, vault, Optional.of(new GuardDrill(guard, keys.ring(), keys.identity())));
   }

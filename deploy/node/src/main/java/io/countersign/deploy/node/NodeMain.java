@@ -75,7 +75,7 @@ public final class NodeMain {
   }
 
   private NodeExit run(NodeKeys keys) {
-    NodeRun run = new NodeRun(NodeConfigs.common(config), keys, clock);
+    NodeRun run = new NodeRun(NodeConfigs.common(config), keys.own(), clock);
     if (config.part() instanceof NodeConfig.HeartbeatPart part) {
       return run.withoutActors(() -> runHeartbeatSource(part, keys));
     }

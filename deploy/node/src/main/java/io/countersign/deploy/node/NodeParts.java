@@ -32,7 +32,7 @@ class NodeParts {
    */
   NodePart open(NodeConfig config, NodeKeys keys, Clock clock) throws IOException {
     if (config.part() instanceof NodeConfig.DevicePart) {
-      return DevicePart.open(NodeConfigs.device(config), keys, clock, this::log);
+      return DevicePart.open(NodeConfigs.device(config), keys.own(), clock, this::log);
     }
     if (config.part() instanceof NodeConfig.AgentsPart agents) {
       AgentsPart part = AgentsPart.open(config, agents, keys, clock);

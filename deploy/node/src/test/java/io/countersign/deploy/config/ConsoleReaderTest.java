@@ -24,9 +24,9 @@ class ConsoleReaderTest {
   private static NodeConfig.Console read(String text) {
     Problems problems = new Problems();
     HoconFields node =
-        new HoconFields(ConfigFactory.parseString(text), "", Path.of("/node"), problems);
+        new HoconFields(ConfigFactory.parseString(text), "", Path.of("/node"), problems.list());
     NodeConfig.Console console =
-        ConsoleReader.read(node.object("console"), new BindReader(node, problems), problems);
+        ConsoleReader.read(node.object("console"), new BindReader(node, problems.list()), problems);
     problems.throwIfAny("test");
     return console;
   }

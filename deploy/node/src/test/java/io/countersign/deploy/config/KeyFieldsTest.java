@@ -50,7 +50,8 @@ class KeyFieldsTest {
     String key = "name = ca, bits = 2048, threshold = 2, quorum = 2, " + text;
     PlanKey read =
         new KeyFields(version, List.of("amber", "basalt"), problems)
-            .read(new HoconFields(ConfigFactory.parseString(key), "", Path.of("."), problems));
+            .read(
+                new HoconFields(ConfigFactory.parseString(key), "", Path.of("."), problems.list()));
     problems.throwIfAny("No key");
     return read;
   }

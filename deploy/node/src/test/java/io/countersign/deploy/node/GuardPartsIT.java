@@ -64,7 +64,7 @@ class GuardPartsIT {
     try (ShareVault vault = ShareVault.closed(engine)) {
       return GuardParts.open(
           NodeConfigs.device(config),
-          keys,
+          keys.own(),
           vault,
           () -> ShareVault.closed(engine),
           log,

@@ -123,7 +123,7 @@ class SatelliteNodeIT {
     NodeConfig config = NodeConfigReader.read(folder.node("amber").config());
     BlockingQueue<byte[]> answers = new LinkedBlockingQueue<>();
     try (NodeKeys keys = NodeKeys.open(config, CLOCK)) {
-      SatelliteSetup setup = DeviceSatellites.setup(NodeConfigs.common(config), keys);
+      SatelliteSetup setup = DeviceSatellites.setup(NodeConfigs.common(config), keys.own());
       try (SatelliteAsker asker = setup.asker();
           Closeable listening = setup.link().listen(answers::add)) {
         assertThat(listening).isNotNull();

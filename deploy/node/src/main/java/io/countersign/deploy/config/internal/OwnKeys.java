@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Secrets: the identity key, a node's agreement key and the TLS key. {@link #close} erases the
  * first two.
  */
-public class OwnKeys implements AutoCloseable {
+public final class OwnKeys implements AutoCloseable {
   private final Ring ring;
   private final IdentitySigner identity;
   private final @Nullable AgreementKey agreement;
@@ -31,10 +31,6 @@ public class OwnKeys implements AutoCloseable {
     this.identity = identity;
     this.agreement = agreement;
     this.tls = tls;
-  }
-
-  protected OwnKeys(OwnKeys keys) {
-    this(keys.ring, keys.records, keys.identity, keys.agreement, keys.tls);
   }
 
   public Ring ring() {
@@ -76,6 +72,6 @@ public class OwnKeys implements AutoCloseable {
 
   @Override
   public String toString() {
-    return getClass().getSimpleName() + "[redacted]";
+    return "OwnKeys[redacted]";
   }
 }

@@ -17,7 +17,7 @@ import java.util.Set;
  * Collects all configuration problems before startup, so that an operator can fix them in one pass.
  * Not thread-safe.
  */
-public class ProblemList {
+public final class ProblemList {
   private static final Set<PosixFilePermission> OTHERS =
       EnumSet.of(
           PosixFilePermission.GROUP_READ,
