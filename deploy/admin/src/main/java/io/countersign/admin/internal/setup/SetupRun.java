@@ -197,7 +197,7 @@ public record SetupRun(
     listener.progress("the trial cards have approved " + subject);
     if (outcome.isUnfinished()) {
       listener.progress(
-          "the ring has not finished signing: see why with 'countersign request show %s', and repeat this command"
+          "the ring has not finished signing: see why with 'countersign request watch %s', and repeat this command"
               .formatted(open.get(0)));
     }
     return outcome;
