@@ -31,9 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -52,9 +50,11 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ApproverNotifier.class);
   private static final int CAPACITY = 1024;
   private static final String WHAT = "a notification";
+  private static final String PAUSE = "pause";
+  private static final String DEVICE = "device";
 
   /** The longest time for which a batch's notice waits for the rest of its release. */
-  private static final int RELEASE_SECONDS = 20;
+  private static final Duration RELEASE_WAIT = Duration.ofSeconds(20);
 
   private static final Duration REFRESH_REMINDER = Duration.ofDays(7);
 
@@ -147,12 +147,12 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
   public void pauseChanged(Ring ring, PauseView pause) {
     Notice notice = Notice.ofPause(ring, pause);
     UUID id = UUID.nameUUIDFromBytes((notice.event() + pause.id()).getBytes(UTF_8));
-    sendApart("pause", notice, id);
+    sendApart(PAUSE, notice, id);
   }
 
   @Override
   public void devicePauseChanged(Ring ring, String device, boolean paused) {
-    sendApart("device", Notice.ofDevicePause(ring, device, paused), UUID.randomUUID());
+    sendApart(DEVICE, Notice.ofDevicePause(ring, device, paused), UUID.randomUUID());
   }
 
   private void sendApart(String kind, Notice notice, UUID id) {
@@ -214,18 +214,17 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
     sendAll(config, releases.add(draft));
   }
 
+  /** Starts a group's wait. It ends with the queue, since {@link #close} sends every group. */
   private void sendLater(List<Object> group) {
-    CompletableFuture.delayedExecutor(RELEASE_SECONDS, TimeUnit.SECONDS, Runnable::run)
-        .execute(
-            () ->
-                offer(
-                    notices,
-                    "anyone",
-                    () -> {
-                      // The group leaves the memory even if the settings have become unreadable.
-                      List<List<Draft>> due = releases.due(group);
-                      dispatch(config -> sendAll(config, due));
-                    }));
+    notices.later(
+        RELEASE_WAIT,
+        () -> {
+          // The group leaves the memory even if the settings have become unreadable.
+          List<List<Draft>> due = releases.due(group);
+          if (!due.isEmpty()) {
+            dispatch(config -> sendAll(config, due));
+          }
+        });
   }
 
   private void sendAll(NotifyConfig config, List<List<Draft>> groups) {
@@ -354,7 +353,8 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
   @Override
   public void close() {
     dispatch(config -> sendAll(config, releases.drain()));
-    notices.close();
+    // These three fill the other queues and may create them, so they end first.
+    List.of(notices, queue(PAUSE), queue(DEVICE)).forEach(DeliveryQueue::close);
     queues.values().forEach(DeliveryQueue::close);
   }
 }

@@ -85,6 +85,15 @@ public final class DeliveryQueue implements AutoCloseable {
     return false;
   }
 
+  /** Runs a task on this queue's thread after a delay, unless the queue is closed before. */
+  void later(Duration delay, Runnable task) {
+    try {
+      Future<?> unused = sender.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (RejectedExecutionException closed) {
+      // Closing drops the tasks that wait, and this one with them.
+    }
+  }
+
   private void send(String what, String where, Delivery delivery, int retries) {
     long held = heldUntil - System.nanoTime();
     if (held > 0 && !sender.isShutdown()) {

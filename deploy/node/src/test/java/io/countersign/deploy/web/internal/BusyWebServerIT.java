@@ -65,16 +65,7 @@ class BusyWebServerIT {
   private final List<AutoCloseable> open = new ArrayList<>();
   private final Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
   private final Level level = root.getLevel();
-  private final ListAppender<ILoggingEvent> log =
-      new ListAppender<>() {
-        /** Leaves out notifiers: none runs here, but one of an earlier test may log as it stops. */
-        @Override
-        protected void append(ILoggingEvent event) {
-          if (!event.getLoggerName().startsWith("io.countersign.deploy.notify.")) {
-            super.append(event);
-          }
-        }
-      };
+  private final ListAppender<ILoggingEvent> log = new ListAppender<>();
 
   @BeforeEach
   void captureLog() {
