@@ -226,11 +226,6 @@ final class RequestCheck {
     }
   }
 
-  /** Signs an approval in the version that the ring's records call for. */
-  SignedApproval sign(Approval approval, String after, ApproverCard card) {
-    return sign(approval, after, Via.NONE, "", Seen.NOTHING, card);
-  }
-
   /** Signs an approval with the proof that others gave it, and a comment unless that is empty. */
   SignedApproval sign(
       Approval approval, String after, Via via, String comment, Seen seen, ApproverCard card) {

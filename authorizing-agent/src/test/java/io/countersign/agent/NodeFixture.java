@@ -15,7 +15,6 @@ import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.log.NodeIdentity;
 import io.countersign.protocol.log.NodeLog;
 import io.countersign.protocol.testing.TestRing;
-import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.EnvelopeOpener;
 import io.countersign.protocol.wire.EnvelopeSealer;
 import io.countersign.protocol.wire.SealedEnvelope;
@@ -52,7 +51,6 @@ final class NodeFixture {
           RING.agreement(TestRing.COORDINATOR),
           clock);
   private final List<LogRecord> replayed = new ArrayList<>();
-  private AgentLimits limits = AgentLimits.DEFAULT;
   private List<String> people = List.of();
   private List<HostedAgent> additional = List.of();
 
@@ -62,11 +60,6 @@ final class NodeFixture {
     for (String agent : List.of("agent-1-1", "agent-1-2")) {
       Card.create(folder.resolve(agent + ".p12"), agent, PIN, RING.card(agent));
     }
-  }
-
-  NodeFixture limits(AgentLimits changed) {
-    this.limits = changed;
-    return this;
   }
 
   /** Makes the agent a manual approver from the next start on. */
@@ -85,11 +78,11 @@ final class NodeFixture {
 
   ActorRef<SealedEnvelope> first(GatedStore store) throws IOException {
     NodeLog log = NodeLog.create(store, owner(), clock, LogLimits.SEGMENT_OCTETS);
-    return start(log, new ApprovalHistory(limits, clock));
+    return start(log, new ApprovalHistory(AgentLimits.DEFAULT, clock));
   }
 
   ActorRef<SealedEnvelope> restarted() throws IOException {
-    ApprovalHistory history = new ApprovalHistory(limits, clock);
+    ApprovalHistory history = new ApprovalHistory(AgentLimits.DEFAULT, clock);
     replayed.clear();
     NodeLog log =
         NodeLog.open(
@@ -105,7 +98,7 @@ final class NodeFixture {
 
   /** Returns the history that replaying these log entries gives. */
   ApprovalHistory history(List<LogRecord> records) {
-    ApprovalHistory history = new ApprovalHistory(limits, clock);
+    ApprovalHistory history = new ApprovalHistory(AgentLimits.DEFAULT, clock);
     records.forEach(history);
     return history;
   }
@@ -167,7 +160,7 @@ final class NodeFixture {
                 clock,
                 RANDOM,
                 () -> 4096,
-                limits,
+                AgentLimits.DEFAULT,
                 next -> {}),
             additional));
   }
@@ -182,9 +175,5 @@ final class NodeFixture {
         new NodeIdentity(NODE, identity.publicKey().serial()),
         identity::sign,
         RING.ring().party(NODE).orElseThrow()::verify);
-  }
-
-  static Octets id(long nonce) {
-    return Asking.request(nonce).id();
   }
 }

@@ -54,7 +54,6 @@ public final class FakeDevice {
   private final String name;
   private final SecureRandom random = new SecureRandom();
   private final Map<Octets, SessionHeader> headers = new HashMap<>();
-  private final List<DeviceProtocol> received = new ArrayList<>();
   private final FakeHolder holder;
   private final Map<String, String> pauses = new HashMap<>();
   private final Set<String> resumed = new HashSet<>();
@@ -86,13 +85,7 @@ public final class FakeDevice {
     load = inFlight;
   }
 
-  /** Returns all messages received, oldest first. */
-  List<DeviceProtocol> received() {
-    return received;
-  }
-
   public DeviceProtocol answer(DeviceProtocol message) {
-    received.add(message);
     if (message instanceof DeviceProtocol.Probe m) {
       return state(m.id());
     }

@@ -29,9 +29,4 @@ public final class ApiBodies {
   public static String decision(byte[] body) {
     return Json.read("body", body, InboxRoutes.EvidenceBody.class).evidence();
   }
-
-  /** The record of {@code POST /v1/records}. */
-  public static String record(byte[] body) {
-    return Json.read("body", body, RecordRoutes.RecordBody.class).record();
-  }
 }

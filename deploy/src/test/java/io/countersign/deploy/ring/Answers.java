@@ -59,9 +59,4 @@ final class Answers {
   List<String> contradictions() {
     return List.copyOf(contradictions);
   }
-
-  /** Returns the number of distinct answers. */
-  int size() {
-    return said.size();
-  }
 }

@@ -21,11 +21,6 @@ record CombShape(int teeth, int tables, int step) {
     return new CombShape(teeth, tables, (bits + pieces - 1) / pieces);
   }
 
-  /** Returns the greatest exponent length in bits. */
-  int bits() {
-    return teeth * tables * step;
-  }
-
   /** Returns the position of a bit in the exponent, counting from the least significant. */
   int position(int tooth, int table, int bit) {
     return (tooth * tables + table) * step + bit;

@@ -61,10 +61,6 @@ final class TestVectors {
     return number(root.at("/key/" + field));
   }
 
-  String publicKeyPem() {
-    return root.at("/key/public_key_pem").asText();
-  }
-
   List<JsonNode> sessions() {
     return list(root.get("sessions"));
   }

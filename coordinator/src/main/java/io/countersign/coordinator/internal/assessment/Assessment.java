@@ -103,12 +103,7 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
         requesters.map(RequesterFindings::margins).orElse(List.of()), findings, parties);
   }
 
-  /** Returns what the record alone tells while no coordinator answers. */
-  public static Assessment unanswered(Ring ring) {
-    return unanswered(Safeguards.of(ring));
-  }
-
-  /** Like {@link #unanswered(Ring)}, with the tokens and receipts that this machine remembers. */
+  /** Returns what the record and the remembered safeguards tell while no coordinator answers. */
   public static Assessment unanswered(Safeguards kept) {
     Ring ring = kept.ring();
     Signs silent =

@@ -1,7 +1,6 @@
 package io.countersign.client.internal;
 
 import io.countersign.client.ClientException;
-import io.countersign.client.RequestStatus;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.SigningResult;
 import io.countersign.client.ToBeSigned;
@@ -15,7 +14,6 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.thresholdrsa.CheckFailed;
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -316,31 +314,6 @@ public final class RingAccess implements AutoCloseable {
   private boolean findsRecordAfter(long known) throws IOException, InterruptedException {
     refresh();
     return ring.sequence() > known;
-  }
-
-  /** Returns a signer that waits this long for each signature. */
-  public Signer signer(String name, SigningOptions options, Duration wait) {
-    SigningKey key = key(name);
-    return new Signer() {
-      @Override
-      public SigningKey key() {
-        return key;
-      }
-
-      @Override
-      public Octets sign(ToBeSigned toBeSigned) throws IOException, InterruptedException {
-        SigningResult result = RingAccess.this.sign(name, toBeSigned, options, wait);
-        return result.signature().orElseThrow(() -> unsigned(result.status()));
-      }
-    };
-  }
-
-  private static ClientException unsigned(RequestStatus status) {
-    String request = "request " + status.id();
-    return status.hasEnded()
-        ? new ClientException(
-            status.state(), 422, request + " is " + status.state() + ": " + status.reason())
-        : new ClientException("pending", 202, request + " still waits: " + status.missing());
   }
 
   /** Erases the identity key from memory. */

@@ -39,12 +39,6 @@ public final class TestRingOfPeople {
                 ceremony.run((empty, port) -> List.of(seats(inside, empty, port))));
   }
 
-  /** Makes such a ring with two Ed25519 keys. */
-  public static RingFolder withoutDealer(Path home, RingPlan shape, List<EnrolmentFile> people)
-      throws IOException, InterruptedException {
-    return TestRing.withoutDealer(making(home, people), shape);
-  }
-
   private static RingMaking making(Path home, List<EnrolmentFile> people) {
     return new RingMaking(home, line -> {}, Clock.systemUTC())
         .approvedBy(

@@ -679,7 +679,7 @@ class AssessmentIT {
   @Test
   void aSilentCoordinatorsCureNamesItsBackup() {
     backUp(ring.inForce(Role.COORDINATOR).get(0).name(), "ada", "bo");
-    assertThat(commands(Assessment.unanswered(ring).findings().get(0)))
+    assertThat(commands(Assessment.unanswered(Safeguards.of(ring)).findings().get(0)))
         .contains("backup restore FILE --card CARD --card CARD");
   }
 

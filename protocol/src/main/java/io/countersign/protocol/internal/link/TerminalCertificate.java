@@ -119,10 +119,6 @@ public final class TerminalCertificate {
         "the terminal's certificate " + reason + "; ask the manufacturer for a valid one");
   }
 
-  public X509Certificate certificate() {
-    return certificate;
-  }
-
   public PublicKey publicKey() {
     return certificate.getPublicKey();
   }

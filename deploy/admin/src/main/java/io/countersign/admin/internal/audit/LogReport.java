@@ -26,13 +26,8 @@ public record LogReport(
     boolean formerKey,
     Optional<LogHead> archived,
     boolean archiveChecked) {
-  /** Verifies a log, as {@link LogAudit#audit} does. */
-  public static LogReport of(Ring ring, Path folder, Optional<String> node, List<Path> witnesses)
-      throws IOException {
-    return of(ring, folder, node, witnesses, List.of());
-  }
 
-  /** Verifies a log whose archived files may be in other directories. */
+  /** Verifies a log, as {@link LogAudit#audit} does. Its archived files may be elsewhere. */
   public static LogReport of(
       Ring ring, Path folder, Optional<String> node, List<Path> witnesses, List<Path> archives)
       throws IOException {

@@ -217,10 +217,6 @@ final class BackupStore {
     }
   }
 
-  List<String> names() throws IOException, InterruptedException {
-    return isAppendOnly() ? list().names() : lines("ls");
-  }
-
   /** Copies a file to {@code target}, which only its owner can read. A failure leaves no part. */
   void fetch(Stored file, Path target) throws IOException, InterruptedException {
     Path directory = Objects.requireNonNull(target.toAbsolutePath().getParent());

@@ -5,6 +5,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
@@ -67,6 +68,12 @@ final class Parties {
     return party.role() == Role.REQUESTER
         ? NodeConfigReader.readClient(config).sources()
         : NodeKeys.Sources.of(NodeConfigReader.read(config));
+  }
+
+  /** Returns true if the party is a node whose process runs on this machine. */
+  static boolean runs(RingFolder folder, Ring.Party party) throws IOException {
+    return party.role() != Role.REQUESTER
+        && new NodeProcess(folder.node(party.name())).find().isPresent();
   }
 
   static boolean isHere(RingFolder folder, Ring.Party party) {

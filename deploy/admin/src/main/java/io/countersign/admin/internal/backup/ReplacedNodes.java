@@ -31,17 +31,12 @@ record ReplacedNodes(RingFolder folder, Ring ring, boolean replace, boolean mayS
     return Parties.isHere(folder, party(file));
   }
 
-  private boolean runs(Ring.Party party) throws IOException {
-    return party.role() != Role.REQUESTER
-        && new NodeProcess(folder.node(party.name())).find().isPresent();
-  }
-
   /** Returns the parties for which the ring hears a process of this machine. */
   List<String> running(List<BackupFile> files) throws IOException {
     List<String> names = new ArrayList<>();
     for (BackupFile file : files) {
       Ring.Party party = party(file);
-      if (runs(party)
+      if (Parties.runs(folder, party)
           && !HotStandbys.isSuperseded(
               ring, party.name(), Ticket.in(Parties.place(folder, party)).map(Ticket::id))) {
         names.add(party.name());
@@ -53,7 +48,7 @@ record ReplacedNodes(RingFolder folder, Ring ring, boolean replace, boolean mayS
   /** Refuses if the party is here and may not be replaced, or runs with better shares. */
   void requireReplaceable(BackupFile file) throws IOException {
     Ring.Party party = party(file);
-    if (runs(party) && !replace) {
+    if (Parties.runs(folder, party) && !replace) {
       throw new AdminException(
           Reason.LOCAL,
           party.name()
@@ -69,7 +64,7 @@ record ReplacedNodes(RingFolder folder, Ring ring, boolean replace, boolean mayS
   }
 
   private void requireNoBetterShares(BackupFile file, Ring latest) throws IOException {
-    if (runs(party(file))) {
+    if (Parties.runs(folder, party(file))) {
       CopyState state = CopyState.of(latest, Copies.entry(latest, file));
       if (!state.current()) {
         throw new AdminException(
@@ -93,7 +88,7 @@ record ReplacedNodes(RingFolder folder, Ring ring, boolean replace, boolean mayS
             "WARNING: that directory may have shares that the backup lacks: keep it until every key signs again.");
       }
     }
-    if (runs(party(file)) && !ring.keysOf(name).isEmpty()) {
+    if (Parties.runs(folder, party(file)) && !ring.keysOf(name).isEmpty()) {
       lines.add(
           "%s must stop for this, which cannot be undone if its token is gone: its open shares end."
               .formatted(name));
@@ -121,10 +116,12 @@ record ReplacedNodes(RingFolder folder, Ring ring, boolean replace, boolean mayS
     }
     for (BackupFile file : files) {
       Ring.Party party = party(file);
-      if (mayStop && party.role() != Role.REQUESTER && (isHere(file) || runs(party))) {
+      if (mayStop
+          && party.role() != Role.REQUESTER
+          && (isHere(file) || Parties.runs(folder, party))) {
         stop(party.name());
       }
-      if (runs(party)) {
+      if (Parties.runs(folder, party)) {
         throw new AdminException(
             Reason.LOCAL,
             "%1$s is running here, and its backup opens: now stop it, with 'sudo systemctl stop countersign@%1$s' or in a local ring 'countersign node kill %1$s', and repeat this command"

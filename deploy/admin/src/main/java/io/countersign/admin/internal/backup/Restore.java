@@ -35,16 +35,6 @@ public record Restore(
     List<Path> answers,
     Listener listener,
     Optional<TokenChoice> token) {
-  /** Creates a restore that writes the secrets as plain files. */
-  public Restore(
-      Path home,
-      String ring,
-      BackupTrust trust,
-      CustodianCards cards,
-      List<Path> answers,
-      Listener listener) {
-    this(home, ring, trust, cards, answers, listener, Optional.empty());
-  }
 
   /** The state in which a restore ends. */
   public sealed interface Result {}
@@ -58,11 +48,7 @@ public record Restore(
    * @param storeFails true if that record should refresh no key, since no new backup could be
    *     stored
    */
-  public record Restored(List<Ticket> tickets, boolean storeFails) implements Result {
-    public Restored(List<Ticket> tickets) {
-      this(tickets, false);
-    }
-  }
+  public record Restored(List<Ticket> tickets, boolean storeFails) implements Result {}
 
   /** A service's store, with the fingerprint of the backup that it came from. */
   public record StoreWritten(Path directory, String fingerprint) implements Result {}

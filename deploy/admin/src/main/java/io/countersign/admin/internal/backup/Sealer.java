@@ -11,7 +11,6 @@ import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.config.RecordFolder;
-import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.node.LogOwners;
@@ -134,13 +133,9 @@ public final class Sealer {
   void bringRecords(Ring.Party party, RecordFolder from, long sequence)
       throws IOException, InterruptedException {
     RecordFolder own = RecordFolder.beside(Parties.sources(folder, party).recordFile());
-    Deadline.after(RECORD_WAIT).await(POLL, () -> own.text(sequence).isPresent() || !runs(party));
+    Deadline.after(RECORD_WAIT)
+        .await(POLL, () -> own.text(sequence).isPresent() || !Parties.runs(folder, party));
     from.copyTo(own);
-  }
-
-  private boolean runs(Ring.Party party) throws IOException {
-    return party.role() != Role.REQUESTER
-        && new NodeProcess(folder.node(party.name())).find().isPresent();
   }
 
   private Path config(Ring.Party party) {

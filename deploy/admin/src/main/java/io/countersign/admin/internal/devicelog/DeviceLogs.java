@@ -127,10 +127,6 @@ public record DeviceLogs(
     return !stored.isEmpty();
   }
 
-  public static DeviceLogs of(Approver person) {
-    return of(person, Optional.empty());
-  }
-
   /** Returns the logs as a person sees them, or as a principal for whom the person acts. */
   public static DeviceLogs of(Approver person, Optional<String> principal) {
     Inbox inbox = principal.map(person.inbox()::actingFor).orElseGet(person::inbox);

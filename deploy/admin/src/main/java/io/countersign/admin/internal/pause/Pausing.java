@@ -37,10 +37,6 @@ public record Pausing(
   public static final String AT_THE_SITES =
       "have each site's operator run 'sudo countersign pause --device NAME'";
 
-  public Pausing(String scope, String name, String reason, Duration patience, Listener listener) {
-    this(scope, name, reason, patience, listener, Set.of());
-  }
-
   public PauseResult run(Approver person) throws InterruptedException {
     return run(CardHolder.of(person));
   }

@@ -35,12 +35,6 @@ public final class TemporaryRing {
    * Creates the ring and signals when it is done, so that cleanup does not delete a directory that
    * is still being written.
    */
-  public RingFolder create(RingPlan plan, Listener details)
-      throws IOException, InterruptedException {
-    return create(plan, LocalPlan.Main.fresh(plan), details);
-  }
-
-  /** Creates the ring with this document key. */
   public RingFolder create(RingPlan plan, LocalPlan.Main main, Listener details)
       throws IOException, InterruptedException {
     try {

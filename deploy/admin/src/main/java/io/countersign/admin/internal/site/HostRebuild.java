@@ -81,12 +81,9 @@ public final class HostRebuild {
   /**
    * Makes keys for a node and for its neighbours that have no directory. The only coordinator is
    * installed at once, since no record can be signed without it.
+   *
+   * @param token protects the new keys
    */
-  public Result begin(String name) throws IOException {
-    return begin(name, FirstToken.NONE);
-  }
-
-  /** Like {@link #begin(String)}, with a token for the new keys. */
   public Result begin(String name, FirstToken token) throws IOException {
     Optional<RebuildRequest> earlier = stored();
     for (JoinRequest node : earlier.map(RebuildRequest::nodes).orElse(List.of())) {

@@ -231,7 +231,14 @@ class RestoreByNameIT {
     String warning = "WARNING: " + signAsDevice(1, 2).path().getFileName();
     var trust = new BackupTrust(List.of(ring.genesis().hex()), Optional.empty(), false);
     var restore =
-        new Restore(home, ring.name(), trust, new CustodianCards(List.of()), List.of(), listener);
+        new Restore(
+            home,
+            ring.name(),
+            trust,
+            new CustodianCards(List.of()),
+            List.of(),
+            listener,
+            Optional.empty());
 
     restore.nodes(before(2), false);
     assertThat(lines).noneMatch(line -> line.startsWith(warning));
@@ -249,7 +256,14 @@ class RestoreByNameIT {
     var trust = new BackupTrust(List.of(), Optional.empty(), false);
     List<Path> answers = new ArrayList<>();
     var restore =
-        new Restore(lost, ring.name(), trust, new CustodianCards(List.of()), answers, listener);
+        new Restore(
+            lost,
+            ring.name(),
+            trust,
+            new CustodianCards(List.of()),
+            answers,
+            listener,
+            Optional.empty());
 
     assertThatThrownBy(() -> restore.nodes(source, false)).hasMessageContaining("--replace");
     answers.addAll(answer(((Restore.NeedsPieces) restore.nodes(source, true)).request()));

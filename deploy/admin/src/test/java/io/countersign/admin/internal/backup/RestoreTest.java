@@ -71,7 +71,8 @@ class RestoreTest {
   }
 
   private Restore restore(Path... answers) {
-    return new Restore(home, ring.name(), trust, NO_CARDS, List.of(answers), lines::add);
+    return new Restore(
+        home, ring.name(), trust, NO_CARDS, List.of(answers), lines::add, Optional.empty());
   }
 
   @Test

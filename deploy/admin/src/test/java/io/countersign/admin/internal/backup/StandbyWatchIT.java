@@ -112,7 +112,7 @@ class StandbyWatchIT {
     duringTakeover.happen();
     taken.add(
         new Taken(ticker.seconds(), BackupFile.read(file).header().created() - start, replace));
-    return new Restore.Restored(List.of());
+    return new Restore.Restored(List.of(), /* storeFails= */ false);
   }
 
   private Optional<String> confirm(ReceiptExchange receipts, BackupFile file) {

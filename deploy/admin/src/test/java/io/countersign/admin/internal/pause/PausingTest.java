@@ -137,7 +137,7 @@ class PausingTest implements PauseCalls {
   }
 
   private PauseResult pauseKey(Duration wait) throws InterruptedException {
-    return new Pausing(Pause.KEY, "main", "theft", wait, said::add).run(person("ada"));
+    return new Pausing(Pause.KEY, "main", "theft", wait, said::add, Set.of()).run(person("ada"));
   }
 
   private PauseResult resumeKey(String name, Optional<List<String>> keep)
@@ -204,7 +204,7 @@ class PausingTest implements PauseCalls {
 
   @Test
   void doesNotResumeAPauseThatIsListedUnderAnotherTarget() throws InterruptedException {
-    new Pausing(Pause.RING, "", "", Duration.ZERO, said::add).run(person("ada"));
+    new Pausing(Pause.RING, "", "", Duration.ZERO, said::add, Set.of()).run(person("ada"));
 
     assertThatThrownBy(() -> resumeKey("bo", Optional.empty()))
         .hasMessageContaining("no pause of its own");
@@ -308,7 +308,7 @@ class PausingTest implements PauseCalls {
             PEOPLE.signer("ada"),
             this,
             ticker);
-    Pausing pausing = new Pausing(Pause.KEY, "main", "", WAIT, said::add);
+    Pausing pausing = new Pausing(Pause.KEY, "main", "", WAIT, said::add, Set.of());
     answersIn(1, "device-1", false);
     assertThat(pausing.run(ada).state()).isEqualTo(State.PAUSING);
 

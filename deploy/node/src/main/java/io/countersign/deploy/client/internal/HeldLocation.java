@@ -75,11 +75,6 @@ public final class HeldLocation implements CardLocation {
     return Optional.of(read().card().publicData());
   }
 
-  /** Returns the hash of record 0 of the ring whose nodes hold the keys, in hex. */
-  public String ring() {
-    return read().ring();
-  }
-
   /** Returns the nodes that have a copy of the keys, in the order in which they are tried. */
   public List<HeldAt> nodes() {
     Content content = read();

@@ -97,10 +97,6 @@ public record Headline(String kind, String sentence) {
     return review.headline().orElseGet(() -> of(request));
   }
 
-  public static Headline of(Ring ring, SignedRequest signed, Optional<Octets> content) {
-    return of(ring, signed, content, CrlContext.NONE);
-  }
-
   /** Reviews the content. Content that is malformed, or not the request's, is ignored. */
   public static Headline of(
       Ring ring, SignedRequest signed, Optional<Octets> content, CrlContext crl) {

@@ -114,9 +114,4 @@ public enum Feature {
   public boolean in(int recordVersion) {
     return recordVersion >= version;
   }
-
-  /** Returns true if a record of version {@code to} gives the feature to a ring that lacks it. */
-  public boolean begins(int from, int to) {
-    return !in(from) && in(to);
-  }
 }

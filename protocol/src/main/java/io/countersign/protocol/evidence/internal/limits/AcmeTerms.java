@@ -31,10 +31,6 @@ public record AcmeTerms(Ring ring, Ring.KeySet key, AccessPolicy.Limits limits) 
         .map(set -> new AcmeTerms(ring, set, limits));
   }
 
-  public static List<AcmeTerms> all(Ring ring) {
-    return ring.keys().stream().flatMap(key -> of(ring, key.name()).stream()).toList();
-  }
-
   public Duration lifetime() {
     return Duration.ofSeconds(Bound.MAX_LIFETIME.in(limits).orElseThrow());
   }

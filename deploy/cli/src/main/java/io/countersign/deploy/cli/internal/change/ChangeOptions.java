@@ -7,7 +7,6 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.local.RingFolder;
 import java.io.IOException;
-import java.time.Duration;
 import picocli.CommandLine.Mixin;
 
 /** The options of every command that changes the ring's configuration. */
@@ -20,13 +19,6 @@ public final class ChangeOptions {
   @Mixin private ChangeTerms terms = new ChangeTerms();
   @Mixin private ProposerOptions who = new ProposerOptions();
   @Mixin private LoseKeyOption lost = new LoseKeyOption();
-
-  /** Returns options for a step of another command. */
-  public static ChangeOptions waiting(Duration wait) {
-    ChangeOptions options = new ChangeOptions();
-    options.terms = ChangeTerms.waiting(wait);
-    return options;
-  }
 
   public Confirmation confirmation() {
     return terms.confirmation();

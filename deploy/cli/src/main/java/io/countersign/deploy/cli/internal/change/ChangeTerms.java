@@ -47,13 +47,6 @@ public final class ChangeTerms {
           "Ask the admin key's usual quorums, even if the change concerns only a local class.")
   private boolean notLocal;
 
-  /** Returns options for a step of another command. */
-  static ChangeTerms waiting(Duration wait) {
-    ChangeTerms options = new ChangeTerms();
-    options.wait = wait;
-    return options;
-  }
-
   public Confirmation confirmation() {
     return confirmation;
   }

@@ -4,7 +4,6 @@ import io.countersign.deploy.simulate.internal.runtime.Timeline;
 import io.countersign.protocol.guard.Mark;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -224,9 +223,5 @@ public final class SimulatedDisk {
   private void lose(SimulatedFile medium) {
     int unsynced = medium.length() - medium.durable();
     medium.cut(medium.durable() + (unsynced == 0 ? 0 : random.nextInt(unsynced + 1)));
-  }
-
-  public Duration now() {
-    return timeline.now();
   }
 }
