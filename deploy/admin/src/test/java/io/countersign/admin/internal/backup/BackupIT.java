@@ -59,17 +59,10 @@ class BackupIT {
 
   @TempDir private Path folder;
   private final Ring ring = MADE.freshRing();
-  private final List<ApproverCard.Agreement> cards =
-      Stream.generate(() -> Box.agreement(Box.freshKey())).limit(5).toList();
+  private final List<ApproverCard.Agreement> cards = TestCustodians.freshCards(5);
 
   private Custody.Copy copy(int need) {
-    List<Custody.Custodian> custodians =
-        IntStream.range(0, cards.size())
-            .mapToObj(
-                i ->
-                    new Custody.Custodian(
-                        "keeper-" + i, Octets.of(cards.get(i).publicKey().getEncoded()).hex()))
-            .toList();
+    List<Custody.Custodian> custodians = TestCustodians.holding(cards);
     String kind = need == 1 ? Custody.Copy.STANDBY : Custody.Copy.BACKUP;
     return CopyEntries.draft(ring, ring.party(DEVICE).orElseThrow(), kind, need, custodians);
   }

@@ -81,16 +81,7 @@ class LockedRenewalIT {
     sign(
         RingChange.of(ring)
             .custody(all -> all.with(new Custody.Storage(KEY, Custody.Storage.REQUEST, 0))));
-    copy =
-        new BackupPlan(
-                List.of(DEVICE),
-                List.of("ben", "cy", "dee"),
-                Optional.of(2),
-                Optional.empty(),
-                false,
-                true)
-            .copies(ring, BackupPlan.WordsCheck.NONE)
-            .get(0);
+    copy = TestCustodians.renewingCopy(ring, DEVICE, "ben", "cy", "dee");
     sign(RingChange.of(ring).custody(all -> all.with(copy)));
     for (String name : names(shares(), KEY + "-.*\\.share")) {
       rows.put(name, Files.readAllBytes(shares().resolve(name)));
@@ -305,16 +296,7 @@ class LockedRenewalIT {
   void anUnrelatedChangeLeavesTheFirstFileOfALock() throws Exception {
     // A custodian who is no approver leaves, so the lock stays as it is.
     sign(people.add(RingChange.of(ring), "eve", List.of("basalt")));
-    copy =
-        new BackupPlan(
-                List.of(DEVICE),
-                List.of("ben", "cy", "eve"),
-                Optional.of(2),
-                Optional.empty(),
-                false,
-                true)
-            .copies(ring, BackupPlan.WordsCheck.NONE)
-            .get(0);
+    copy = TestCustodians.renewingCopy(ring, DEVICE, "ben", "cy", "eve");
     sign(RingChange.of(ring).custody(all -> all.with(copy)));
     assertThat(nextDay()).isEmpty();
     String good = backups(vault).get(0);
@@ -346,20 +328,8 @@ class LockedRenewalIT {
 
   @Test
   void aRememberedDigestDoesNotRefuseARestore() throws Exception {
-    List<ApproverCard.Agreement> cards =
-        List.of(Box.agreement(Box.freshKey()), Box.agreement(Box.freshKey()));
-    Custody.Copy theirs =
-        CopyEntries.renewing(
-            ring,
-            DEVICE,
-            2,
-            cards.stream()
-                .map(
-                    card ->
-                        new Custody.Custodian(
-                            "keeper-" + cards.indexOf(card),
-                            Octets.of(card.publicKey().getEncoded()).hex()))
-                .toList());
+    List<ApproverCard.Agreement> cards = TestCustodians.freshCards(2);
+    Custody.Copy theirs = CopyEntries.renewing(ring, DEVICE, 2, TestCustodians.holding(cards));
     sign(RingChange.of(ring).custody(all -> all.with(theirs)));
     assertThat(nextMinute()).isEmpty();
     BackupFile file = BackupFile.read(out.resolve(backups(out).get(0)));

@@ -66,16 +66,7 @@ class RenewerIT {
     sign(PartyChanges.addNodes(ring, List.of(web.request()), List.of()));
     sign(people.handOver(ring, "ada", "ben", "cy", "dee", "eve"));
     records.add(people.upgrade(ring, 6));
-    Custody.Copy copy =
-        new BackupPlan(
-                List.of(NODE),
-                List.of("ben", "cy", "dee"),
-                Optional.of(2),
-                Optional.empty(),
-                false,
-                true)
-            .copies(ring, BackupPlan.WordsCheck.NONE)
-            .get(0);
+    Custody.Copy copy = TestCustodians.renewingCopy(ring, NODE, "ben", "cy", "dee");
     sign(RingChange.of(ring).custody(all -> all.with(copy)));
     bringRecords();
     storeAnswers("");

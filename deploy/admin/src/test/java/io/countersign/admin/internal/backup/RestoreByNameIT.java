@@ -26,7 +26,6 @@ import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestResharing;
 import io.countersign.protocol.testing.TestRing;
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,16 +54,8 @@ class RestoreByNameIT {
   private final Ring ring = MADE.freshRing();
   private final TestPeople people = new TestPeople(MADE);
   private final List<String> records = new ArrayList<>(List.of(MADE.text()));
-  private final List<ApproverCard.Agreement> cards =
-      List.of(Box.agreement(Box.freshKey()), Box.agreement(Box.freshKey()));
-  private final List<Custody.Custodian> custodians =
-      cards.stream()
-          .map(
-              card ->
-                  new Custody.Custodian(
-                      "keeper-" + cards.indexOf(card),
-                      Octets.of(card.publicKey().getEncoded()).hex()))
-          .toList();
+  private final List<ApproverCard.Agreement> cards = TestCustodians.freshCards(2);
+  private final List<Custody.Custodian> custodians = TestCustodians.holding(cards);
   private final List<String> lines = new ArrayList<>();
   private Listener listener = lines::add;
   private Optional<TokenChoice> token = Optional.empty();

@@ -14,7 +14,6 @@ import io.countersign.protocol.evidence.Software;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
-import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -35,20 +34,12 @@ class RestoreTest {
   private final Ring ring = MADE.freshRing();
   private final BackupTrust trust =
       new BackupTrust(List.of(ring.genesis().hex()), Optional.empty(), false);
-  private final List<ApproverCard.Agreement> cards =
-      List.of(Box.agreement(Box.freshKey()), Box.agreement(Box.freshKey()));
+  private final List<ApproverCard.Agreement> cards = TestCustodians.freshCards(2);
   private final List<String> lines = new ArrayList<>();
   @TempDir private Path home;
 
   private Path backup() throws IOException {
-    List<Custody.Custodian> custodians =
-        cards.stream()
-            .map(
-                card ->
-                    new Custody.Custodian(
-                        "keeper-" + cards.indexOf(card),
-                        Octets.of(card.publicKey().getEncoded()).hex()))
-            .toList();
+    List<Custody.Custodian> custodians = TestCustodians.holding(cards);
     Custody.Copy copy =
         CopyEntries.draft(
             ring, ring.party(DEVICE).orElseThrow(), Custody.Copy.BACKUP, 2, custodians);
