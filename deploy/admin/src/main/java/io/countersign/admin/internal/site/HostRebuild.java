@@ -94,9 +94,9 @@ public final class HostRebuild {
     Map<String, String> acting = acting(earlier);
     LostNodes lost = LostNodes.around(name, ring, folder, acting.keySet());
     List<Plan.Seat> seats = lost.seats(welcome.withGuards(installation.settings().targets()));
-    token.requireUse(seats.stream().map(Plan.Seat::kind).toList());
-    new RebuildCheck(ring, folder, RebuildCheck::accepts, listener)
-        .run(lost.nodes(), token.choice().isPresent());
+    RebuildCheck check = new RebuildCheck(ring, folder, RebuildCheck::accepts, listener);
+    check.requireUse(token, seats.stream().map(Plan.Seat::kind).toList());
+    check.run(lost.nodes(), token.choice().isPresent());
     HostCheck.requireJava();
     ProbePorts.bind(
             seats.stream()

@@ -2,6 +2,7 @@ package io.countersign.admin.internal.site;
 
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.device.Order;
+import io.countersign.admin.internal.party.FirstToken;
 import io.countersign.admin.internal.policy.Names;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.local.RingFolder;
@@ -34,12 +35,29 @@ record RebuildCheck(
     return !to.isUnresolved() && network.accepts(to.getAddress(), to.getPort());
   }
 
+  /**
+   * Refuses a token that none of these new nodes takes, unless another node of this host has one.
+   * The cure of {@code status} names the token then, because it cannot tell which nodes are lost.
+   */
+  void requireUse(FirstToken token, List<Role> roles) {
+    if (folder.nodeNames().stream().noneMatch(this::hasToken)) {
+      token.requireUse(roles);
+    } else if (token.choice().isPresent() && roles.stream().noneMatch(FirstToken::protects)) {
+      listener.progress(
+          "--token is not used, because this host has lost no device and no approvers' node");
+    }
+  }
+
+  private boolean hasToken(String node) {
+    return Files.exists(folder.node(node).path().resolve(Protection.FILE));
+  }
+
   void run(List<Ring.Party> lost, boolean withToken) {
     lost.stream()
         .filter(node -> node.role() == Role.DEVICE)
         .forEach(one -> requireSpare(one.name()));
     for (Ring.Party node : lost) {
-      if (!withToken && Files.exists(folder.node(node.name()).path().resolve(Protection.FILE))) {
+      if (!withToken && hasToken(node.name())) {
         listener.progress(
             "WARNING: %s had a token, but its successor gets none without --token URI --token-pin-file PINFILE"
                 .formatted(node.name()));
@@ -84,9 +102,7 @@ record RebuildCheck(
             .formatted(
                 here && RenewingBackups.of(ring, device).isPresent() ? device : "FILE",
                 here ? " --replace" : "",
-                Files.exists(folder.node(device).path().resolve(Protection.FILE))
-                    ? " --token URI --token-pin-file PINFILE"
-                    : "");
+                hasToken(device) ? " --token URI --token-pin-file PINFILE" : "");
     if (!needing.isEmpty()) {
       String tooFew =
           "too few other devices answer to deal new shares of %s without %s"

@@ -3,11 +3,15 @@ package io.countersign.admin.internal.site;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.party.FirstToken;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.engine.internal.token.Protection;
+import io.countersign.protocol.engine.internal.token.Token;
+import io.countersign.protocol.engine.internal.token.TokenChoice;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
@@ -17,6 +21,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,5 +82,25 @@ class RebuildCheckTest {
     keepFiles();
     assertThat(rebuild(false, "")).contains("had a token");
     assertThat(rebuild(true, "")).doesNotContain("WARNING");
+  }
+
+  @Test
+  void theAdvisedTokenIsAcceptedWhileTheNodesThatUseItAreStillHere() throws IOException {
+    Token named = new Token("/no/module.so", Map.of(), "", Map.of());
+    FirstToken token =
+        new FirstToken(Optional.of(new TokenChoice(named, new byte[4], lines::add)), lines::add);
+    RebuildCheck check =
+        new RebuildCheck(ring, RingFolder.of(home, ring.name()), node -> true, lines::add);
+    assertThatThrownBy(() -> check.requireUse(token, List.of(Role.HEARTBEAT)))
+        .hasMessageContaining("makes none");
+
+    keepFiles();
+    check.requireUse(token, List.of(Role.DEVICE, Role.HEARTBEAT));
+    check.requireUse(FirstToken.NONE, List.of(Role.HEARTBEAT));
+    assertThat(lines).isEmpty();
+    for (Role role : List.of(Role.HEARTBEAT, Role.COORDINATOR, Role.SERVICE)) {
+      check.requireUse(token, List.of(role));
+    }
+    assertThat(lines).hasSize(3).allMatch(line -> line.contains("--token is not used"));
   }
 }
