@@ -1,0 +1,33 @@
+#!/usr/bin/env bash
+# Measures every figure of docs/operate/performance.md in one run, which takes about 35 minutes on two cores. Run nothing else meanwhile.
+# Arguments are parts (default: all). Needs what the scripts that it calls need. The part 'load' writes docs/images/load.svg.
+# shellcheck source=deploy/acceptance/lib.sh
+. "$(dirname "$0")/../lib.sh"
+here=$root/deploy/acceptance/benchmarks
+[ $# -gt 0 ] || set -- release load peers service acme formats fetch growth
+
+load() {
+  "$countersign" up --wait 600 &&
+    "$countersign" lab bench --only cost,single,batch --rounds 1 --warm-up 1200 --count 300 --seconds 10 --plot "$root/deploy/docs/images/load.svg"
+}
+measure() {
+  case $1 in
+    release) TYPE=ed25519 FORMS=one bash "$here/ci-list.sh" && TYPE=rsa FORMS=one FILES=100 bash "$here/ci-list.sh" ;;
+    load) load ;;
+    peers | fetch) bash "$here/$1.sh" ;;
+    service) ROUNDS=3 bash "$here/service.sh" ;;
+    acme) CERTIFICATES=600 bash "$here/acme.sh" ;;
+    formats) MIB=1024 bash "$here/formats.sh" ;;
+    growth) "$countersign" lab bench growth ;;
+    *) fail "there is no part '$1': see the head of this script" ;;
+  esac
+}
+
+say "$(nproc) cores of$(grep -m 1 'model name' /proc/cpuinfo | cut -d: -f2), $(java -version 2>&1 | sed -n 1p), $("$countersign" --version)"
+failed=()
+for part; do
+  echo "== $part, after $SECONDS s"
+  measure "$part" || failed+=("$part")
+  [ "$part" != load ] || "$countersign" down
+done
+[ ${#failed[@]} = 0 ] || fail "not measured: ${failed[*]}"
