@@ -14,7 +14,7 @@ public final class RecordVersionOption {
       paramLabel = "5|6",
       converter = Converter.class,
       description =
-          "Version of the ring's records. 6 has every protection, and needs release 0.6.0 on all"
+          "Version of the ring's records. 6 allows every protection, and needs release 0.6.0 on all"
               + " nodes and clients. Without this option, release 0.5.0 can use the ring.")
   private Optional<ChosenVersion> version = Optional.empty();
 
