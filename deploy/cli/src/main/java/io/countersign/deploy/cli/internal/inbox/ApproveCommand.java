@@ -14,6 +14,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RemarkConverter;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.evidence.internal.delegation.Statement;
@@ -216,12 +217,8 @@ public final class ApproveCommand implements Callable<Integer> {
     confirm(person.name(), recap, terminal());
   }
 
-  @SuppressWarnings("SystemConsoleNull")
   private static Optional<Function<String, @Nullable String>> terminal() {
-    java.io.Console console = System.console();
-    return console == null
-        ? Optional.empty()
-        : Optional.of(question -> console.readLine("%s", question));
+    return Confirmation.systemTerminal().map(terminal -> terminal::ask);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.admin.internal.inbox.DocumentCheck;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import picocli.CommandLine.Option;
 
 /** Options that say where a request's document comes from, and how much of it is shown. */
@@ -25,8 +26,7 @@ final class DocumentOptions {
   }
 
   /** Returns true if a person reads the output, and has not asked for all of it. */
-  @SuppressWarnings("SystemConsoleNull")
   boolean isShort() {
-    return !full && System.console() != null;
+    return !full && Confirmation.systemTerminal().isPresent();
   }
 }
