@@ -77,7 +77,8 @@ class BatchRangesIT {
 
   /** Returns an entry. The fourth is too long for a range. */
   private static ToBeSigned item(int slot) {
-    byte[] content = ("Page " + slot).repeat(slot == 3 ? 2000 : 1).getBytes(StandardCharsets.UTF_8);
+    byte[] content =
+        ("Page " + slot).repeat(slot == 3 ? 140_000 : 1).getBytes(StandardCharsets.UTF_8);
     return ToBeSigned.of(
         "page-" + slot, "document", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, content);
   }
