@@ -31,6 +31,11 @@ page_turn() {
   page_close
   page_read "$1"
 }
+# aside COMMAND...: runs a step that follows another page, and keeps this one open.
+aside() (
+  page_close
+  "$@"
+)
 index_of() {
   local index
   for index in "${!commands[@]}"; do

@@ -55,8 +55,6 @@ start_renewal() {
   stage "every site renews its backups"
 }
 
-# A check whose sites have tokens replaces this.
-restore_options() { :; }
 lose_and_restore() {
   local site person
   for site; do host_destroy "$site"; done
@@ -67,7 +65,7 @@ lose_and_restore() {
     new_site "$site"
     admit "$site"
     send ada team.welcome "$site"
-    begin 'backup restore --via' "$site" "$(restore_options "$site")"
+    begin 'backup restore --via' "$site"
     finish 'backup restore --via' "$site" 4
     send "$site" restore.request ben cy
     follow 'backup release'
@@ -75,7 +73,7 @@ lose_and_restore() {
       send "$person" "$person.piece" "$site"
       on "user@$person" "rm $person.piece"
     done
-    begin --piece "$site" "$(restore_options "$site")"
+    begin --piece "$site"
     finish --piece "$site" 4
     values[TICKETS]+=" $(await --piece "$site" 'backup restore confirm \K.*')"
   done
@@ -90,7 +88,7 @@ confirm_restore() {
 }
 
 check_restore() {
-  sign_and_verify
   follow 'countersign status'
+  test_signature restored.txt
   stage "the ring signs, and renews its backups again"
 }

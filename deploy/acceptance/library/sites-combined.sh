@@ -4,7 +4,7 @@
 #
 #   packages   OpenPGP of compared files; each request's approvals unlock it
 #   code       CMS of compared files, with RSA
-#   main       plain signatures, which the guides show; it is unlocked after each start
+#   main       plain signatures, as in after-a-theft.md; it is unlocked after each start
 #   ca, unwrap-main   for a certificate authority and a crypto service
 for part in hosts-snapshot sites-typed sites-quick sites-softhsm sites-backups sites-release sites-recommended; do
   # shellcheck source=/dev/null
@@ -23,6 +23,13 @@ END
 
 tokens_work() { [ "$(status | jq '[.deviceTokens[] | select(.state == "works")] | length')" = 3 ] || ! sleep 3; }
 has_finding() { status | has_line "\"$1\""; }
+
+test_signature() {
+  aside sign_a_single_file
+  on user@ada "echo $1 >$1"
+  approved "sign $1 --key main"
+  on user@ada "$(openssl_check "$1")" >/dev/null || fail "the signature of $1"
+}
 
 make_combined_ring() {
   local host

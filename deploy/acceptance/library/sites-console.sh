@@ -1,5 +1,6 @@
 # shellcheck shell=bash disable=SC2154 # sites.sh sets the variables.
-# console_at_sites follows approve-in-a-browser.md from the ring of plain-ring.md. Needs Node, and chromium or $CHROMIUM.
+# console_at_sites follows approve-in-a-browser.md on the ring of plain-ring.md. The key of add-a-key.md stands for packages there.
+# Needs Node, and chromium or $CHROMIUM.
 
 # The browser uses the network of Dee's host.
 open_browser() {
@@ -36,7 +37,7 @@ consoles_are_up() { status | jq -e '[.parties[] | select(.role == "account").sta
 console_at_sites() {
   local guide=$guides/approve-in-a-browser.md site count person
   local -A people=([fra]=uma [ams]=vic [par]=wen)
-  page_turn "$guide"
+  page_turn <(sed 's,--key packages,--key release,; s,to-commit/keys/packages.asc,release.pem,' "$guide")
   for site in fra ams par; do begin "invite ${people[$site]}" $site; done
   open_browser
   for site in fra ams par; do enrol_at $site "${people[$site]}"; done
@@ -48,9 +49,9 @@ console_at_sites() {
 
   follow '] echo'
   begin 'countersign sign' ada
-  for person in uma wen; do in_browser approve $person browser.txt; done
+  for person in uma wen; do in_browser approve $person "$(host_path ada /home/user/browser.txt)"; done
   finish 'countersign sign' ada
-  follow '] openssl'
+  follow 'countersign verify'
   close_browser
   stage "$count commands gave a person at each site the console, and two of them approved a signature there"
 }

@@ -1,6 +1,12 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
-# Follows the guides that start from the ring of plain-ring.md. The later ones install the release that 'upgrade' has made.
+# Follows guides on the ring of plain-ring.md. The later ones install the release that 'upgrade' has made.
 is_full() { [ "${FULL:-}" = 1 ]; }
+
+# The guides show the recommended ring. This one has no tokens, and the key main in place of packages and code.
+page_variant() {
+  sed -E -e 's/ +--token \S+ --token-pin-file \S+//' -e 's/packages, code/main/; s/^key packages /key main /' \
+    -e '/^ +code +document /d; s/^( +)packages( +document )/\1main\2/; s/(admin key|document) +Ed25519/\1 RSA-.../' | key_variant
+}
 
 # Makes the next release of this build in $work/new: a higher version, and one more jar.
 # In the long form its jars have other names. In the short form they stay, so the former class data fits, and the package brings it.
@@ -83,7 +89,7 @@ upgrade() {
   follow 'dee] sudo apt install'
   change 'ring software --finish'
   follow '[ada] countersign ring software --show'
-  sign_and_verify
+  test_signature upgraded.txt
   stage "upgraded site by site"
 }
 
@@ -122,10 +128,10 @@ replace_a_device() {
   finish 'device replace' ada
   await_up fra ams lis
   follow 'countersign status'
-  follow 'key public'
+  on user@ada 'countersign key public main | cmp - main.pem' || fail "the public key has changed"
   # Now only the new site's share and heartbeats can make it work.
   host_cut ams
-  sign_and_verify
+  test_signature replaced.txt
   if is_full; then
     approve across-a-replacement ben
     complete across-a-replacement

@@ -45,6 +45,15 @@ approve_public_files() {
   done < <(awk '/^```/ { inside = ($0 == "```text"); next } inside' "$guides/three-sites.md")
 }
 
+sign_a_single_file() {
+  page_read <(sed -n '/^## Sign a single file/,/^## /p' "$guides/three-sites.md")
+  follow '] date'
+  send ada notes.txt ben cy
+  change 'countersign sign'
+  follow 'countersign verify'
+  require_followed
+}
+
 # The team's own CA, whose root is vendor.pem.
 certify_code_key() {
   on user@ada "openssl req -x509 -newkey rsa:2048 -noenc -subj '/CN=Example Vendor' -keyout vendor.key -out vendor.pem &&

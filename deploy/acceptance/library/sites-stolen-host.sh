@@ -45,7 +45,7 @@ replace_stolen_host() {
 resume_and_sign() {
   follow 'resume --device'
   follow_plans '^never$'
-  sign_and_verify
+  test_signature advisory.txt
   ship_release replaced
   has_token fra2 fra
   status | jq -e '.keys | all(.epoch > 0)' >/dev/null || fail "a stolen share is still of use"

@@ -2,12 +2,6 @@
 # The steps of checks/tokens-at-sites.sh.
 site_nodes=/var/lib/countersign/rings/team/nodes
 
-# aside COMMAND...: runs a step that follows another page, and keeps this one open.
-aside() (
-  page_close
-  "$@"
-)
-
 # sign_with_both FILE: main is locked by cards, and release only by the tokens.
 sign_with_both() {
   typed ada "echo $1 >$1 && countersign sign $1 --key main && $(openssl_check "$1")"

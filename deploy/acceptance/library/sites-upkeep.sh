@@ -9,7 +9,6 @@ new_site() {
   install_softhsm "$1"
   new_token "$1" "$1"
 }
-restore_options() { echo "--token $(token_uri "$1") --token-pin-file token.pin"; }
 
 epochs() { status | jq -c '[.keys[].epoch]'; }
 are_later() { epochs | jq -e --argjson before "$1" '[., $before] | transpose | all(.[0] > .[1])' >/dev/null || ! sleep 3; }

@@ -19,8 +19,8 @@ openssl_check() {
   command=$(grep -o -m 1 "openssl $(has_dealer && echo dgst || echo pkeyutl) .*" "$page")
   echo "${command//release.txt/"$1"}"
 }
-# The guides show a ring with RSA keys.
-page_variant() {
+# The pages show the key main as an RSA key.
+key_variant() {
   if has_dealer; then
     cat
   else
@@ -28,6 +28,7 @@ page_variant() {
       -e '/ (swa +admin key|main +document) /s/RSA-\S+/Ed25519/'
   fi
 }
+page_variant() { key_variant; }
 
 blank_host() {
   host_new "$1"
@@ -125,4 +126,9 @@ complete() {
   approve "$1" dee
   until_true 300 is_signed "$1"
   on user@ada "$(openssl_check "$1")" >/dev/null || fail "the signature of $1"
+}
+# test_signature FILE: stands for "sign a single file" in a guide's check. sites-combined.sh, whose ring has the key for that, replaces it.
+test_signature() {
+  ask "$1"
+  complete "$1"
 }

@@ -1,8 +1,9 @@
 // People in Chromium, for a shell script. Each line of input is answered with one line:
 //   enrol NAME LINK     the consent phrase
-//   approve NAME TEXT   'approved', once they have approved the request with that text
+//   approve NAME FILE   'approved', once they have compared the request for that file with it, and approved
 // The arguments are Chromium's.
 import assert from 'node:assert/strict';
+import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import { decide, enrol, launch, newPerson, openRequest, signIn } from './people.js';
 
@@ -14,11 +15,13 @@ const verbs = {
     people.get(name).page.setDefaultTimeout(240_000);
     return (await enrol(people.get(name), link)).consentPhrase;
   },
-  async approve(name, text) {
+  async approve(name, file) {
     const person = people.get(name);
     if (!person.signedIn) await signIn(person, person.url);
     person.signedIn = true;
-    await openRequest(person, text);
+    await openRequest(person, basename(file));
+    await person.page.getByLabel('Choose your copy').setInputFiles(file);
+    await person.page.getByText('This is the document').first().waitFor();
     await decide(person);
     assert.deepEqual(person.problems, []);
     return 'approved';
