@@ -63,6 +63,7 @@ answer() {
     printf %s "$char" >&4
     line+=$char
     case $line in
+      *PINFILE*': ') continue ;; # Advice with this placeholder is no question.
       *PIN*': ') echo 'only for this test' ;;
       *'[y/N] ') echo y ;;
       *'Type yes: ' | *[Tt]'ype yes'*$':\n') echo yes ;;
