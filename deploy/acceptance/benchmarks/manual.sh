@@ -4,11 +4,12 @@
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
 here=$root/deploy/acceptance/benchmarks
-[ $# -gt 0 ] || set -- release load peers service acme formats fetch growth
+[ $# -gt 0 ] || set -- release load peers service acme formats fetch
 
 load() {
   "$countersign" up --wait 600 &&
-    "$countersign" lab bench --only cost,single,batch --rounds 1 --warm-up 1200 --count 300 --seconds 10 --plot "$root/deploy/docs/images/load.svg"
+    "$countersign" lab bench --only cost,single,batch --rounds 1 --warm-up 1200 --count 300 --seconds 10 --plot "$work/load.svg" &&
+    cp "$work/load.svg" "$root/deploy/docs/images"
 }
 measure() {
   case $1 in
@@ -18,7 +19,6 @@ measure() {
     service) ROUNDS=3 bash "$here/service.sh" ;;
     acme) CERTIFICATES=600 bash "$here/acme.sh" ;;
     formats) MIB=1024 bash "$here/formats.sh" ;;
-    growth) "$countersign" lab bench growth ;;
     *) fail "there is no part '$1': see the head of this script" ;;
   esac
 }
