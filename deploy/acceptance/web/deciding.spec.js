@@ -76,7 +76,7 @@ test('a phone’s first screen has the decision, and six entries lead to all pag
     await visit(entry);
     for (const path of [entry, ...(await targets('Section'))]) reached.add(path);
   }
-  assert.deepEqual([entries.length, reached.size], [6, 12]);
+  assert.deepEqual([entries.length, reached.size], [6, 13]);
 });
 
 test('a call that is not delivered is repeated, and so is the verification of a row', async () => {
