@@ -199,15 +199,15 @@ final class Commands {
     return custody.reshares().isEmpty() && custody.leaving().isEmpty();
   }
 
-  /** Returns the plan with approvers in place of outsiders, because a life has no other people. */
+  /** Returns the plan with approvers for its placeholders, because a life has no other people. */
   private BackupPlan plan(Typed typed) {
     List<String> named = typed.values("--custodians");
     List<String> custodians =
         Stream.concat(
-                named.stream().filter(name -> !name.startsWith("ENROLMENT")),
+                named.stream().filter(name -> !name.matches("NAMES|ENROLMENT.*")),
                 cast.people().humans().stream())
             .distinct()
-            .limit(named.size())
+            .limit(Math.max(named.size(), typed.number("--need").orElse(0)))
             .toList();
     return new BackupPlan(
         typed.operands(),

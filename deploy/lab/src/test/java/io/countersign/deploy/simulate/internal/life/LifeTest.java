@@ -127,6 +127,15 @@ class LifeTest {
     assertThat(Life.runWithoutDealer(seed, null).broken()).isEmpty();
   }
 
+  @Test
+  @Tag("slow")
+  void theOperatorChoosesCustodiansWhereACureNamesNone() {
+    List<String> lines = new ArrayList<>();
+
+    assertThat(Life.run(910014, lines::add).broken()).isEmpty();
+    assertThat(lines).anyMatch(line -> line.matches(".* cures .* --custodians NAMES .*"));
+  }
+
   /** The plan has what draws keys of its own or has threads of its own outside the simulator. */
   @ParameterizedTest
   @CsvSource({"RSA,4", "ED25519,5"})
