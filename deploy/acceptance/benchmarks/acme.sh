@@ -31,7 +31,7 @@ servers+=($!)
 eventually grep -q 'certificates of key' acme.log
 late_jit=()
 test_program acme.internal.AcmeBenchmark "${challenges#*:}" "https://localhost:${acme#*:}/directory" "https://$pebble/dir" \
-  "$nodes/../client/acme/acme" "${servers[-1]}" "${CERTIFICATES:-10000}" | tee rounds || fail "$(excerpt acme.log)"
+  "$nodes/../client/acme/acme" "${servers[-1]}" "${CERTIFICATES:-10000}" | tee rounds || fail "the client failed, as it says above. Countersign logged: $(excerpt acme.log)"
 for node in "$nodes"/*; do say "${node##*/}: $(ps -o rss=,time= -p "$(pid_of "${node##*/}")") (KiB resident, CPU time)"; done
 say "server: $(ps -o rss=,time= -p "${servers[-1]}")"
 

@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,7 +41,7 @@ public final class AcmeBenchmark {
           .build();
   private static final AtomicInteger NAMES = new AtomicInteger();
 
-  private record Server(String name, String directory, Bindings bindings) {
+  private record Server(String directory, Bindings bindings) {
     /** Returns the milliseconds from each order to its certificate, sorted. */
     double[] obtain(int count) throws Exception {
       double[] times = new double[count];
@@ -80,19 +79,17 @@ public final class AcmeBenchmark {
     System.setProperty("sun.net.httpserver.nodelay", "true");
     HttpServer site = AcmeClient.serve(Integer.parseInt(args[0]), WEB_ROOT);
     ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
-    Server ours = new Server("countersign", args[1], Bindings.in(Path.of(args[3])));
-    Server pebble = new Server("pebble", args[2], null);
+    Server ours = new Server(args[1], Bindings.in(Path.of(args[3])));
+    Server pebble = new Server(args[2], null);
     int each = Integer.parseInt(args[5]) / ROUNDS;
     try {
       for (int round = 1; round <= ROUNDS; round++) {
-        for (Server server : List.of(ours, pebble)) {
-          System.out.printf(
-              "round %d, %s: %.1f certificates/s, alone %.1f ms%n",
-              round,
-              server.name(),
-              server.rate(server.equals(ours) ? each : Math.min(each, 400), threads),
-              server.obtain(ALONE)[ALONE / 2]);
-        }
+        System.out.printf(
+            "round %d, countersign: %.1f certificates/s, alone %.1f ms%n",
+            round, ours.rate(each, threads), ours.obtain(ALONE)[ALONE / 2]);
+        // pebble gets one client only, since 2.4 can stop answering under several.
+        System.out.printf(
+            "round %d, pebble: alone %.1f ms%n", round, pebble.obtain(ALONE)[ALONE / 2]);
         System.out.println("  server: " + memory(args[4]));
       }
     } finally {
