@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Measures every figure of docs/operate/performance.md in one run, which takes about 35 minutes on two cores. Run nothing else meanwhile.
+# Measures every figure of docs/operate/performance.md in one run, which takes 15 to 35 minutes on two cores. Run nothing else meanwhile.
 # Arguments are parts (default: all). Needs what the scripts that it calls need. The part 'load' writes docs/images/load.svg.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
