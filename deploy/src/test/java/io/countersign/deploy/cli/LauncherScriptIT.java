@@ -19,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code bin/countersign} in a checkout, with fake java and mvn executables. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
@@ -143,6 +145,25 @@ class LauncherScriptIT {
     assertThat(errors(run(checkout, Map.of()))).isEmpty();
 
     Files.setLastModifiedTime(folder.resolve("tools/bin/java"), FileTime.fromMillis(1_000_000));
+
+    assertThat(errors(run(checkout, Map.of()))).contains("preparing class data");
+    assertThat(errors(run(checkout, Map.of()))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"deploy-0.jar", "lib/protocol-0.jar"})
+  void classDataIsRenewedOnceAfterMavenWritesAJar(String jar) throws Exception {
+    Path checkout = built("checkout");
+    Path target = checkout.resolve("deploy/target");
+    Files.createFile(Files.createDirectory(target.resolve("lib")).resolve("protocol-0.jar"));
+    Files.delete(target.resolve("countersign.jsa"));
+    assertThat(errors(run(checkout, Map.of()))).contains("preparing class data");
+    for (String file : List.of("deploy-0.jar", "lib/protocol-0.jar", "countersign.jsa")) {
+      Files.setLastModifiedTime(target.resolve(file), FileTime.fromMillis(1_000_000));
+    }
+    assertThat(errors(run(checkout, Map.of()))).isEmpty();
+
+    Files.setLastModifiedTime(target.resolve(jar), FileTime.fromMillis(2_000_000));
 
     assertThat(errors(run(checkout, Map.of()))).contains("preparing class data");
     assertThat(errors(run(checkout, Map.of()))).isEmpty();
