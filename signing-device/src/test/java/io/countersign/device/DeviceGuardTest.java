@@ -300,6 +300,10 @@ class DeviceGuardTest {
         () -> assertThat(reads.get() > before + 4 || destroyed.get() > 0).isTrue());
   }
 
+  /**
+   * Lets time pass until the files are destroyed. That may happen more than once: the clock can
+   * outrun a write of the mark, and the guard repeats the destruction while the mark is overdue.
+   */
   private void runUntilErased(ActorRef<GuardMessage> guard) {
     for (long left = 2 * eraseAfter.toSeconds(); left > 0 && destroyed.get() == 0; left--) {
       runASecond(guard);
@@ -408,11 +412,12 @@ class DeviceGuardTest {
     probe.expectTerminated(guard);
     assertThat(gate.isOpen()).isFalse();
     assertThat(vault.ready()).isEmpty();
-    assertThat(destroyed).hasValue(1);
+    assertThat(destroyed).hasPositiveValue();
     assertThat(marks.get(marks.size() - 1).erased()).isTrue();
+    int before = destroyed.get();
     ActorRef<GuardMessage> again = guard();
     probe.expectTerminated(again);
-    assertThat(destroyed).as("what was interrupted is done again").hasValue(2);
+    assertThat(destroyed).as("what was interrupted is done again").hasValue(before + 1);
     assertThat(kinds())
         .containsExactly(
             "node-guard-armed",
@@ -536,7 +541,7 @@ class DeviceGuardTest {
       pass(Duration.ofSeconds(5));
       await(() -> assertThat(vault.ready()).isEmpty());
       runUntilErased(guard);
-      await(() -> assertThat(destroyed).hasValue(1));
+      await(() -> assertThat(destroyed).hasPositiveValue());
     } finally {
       still.shutdownTestKit();
     }
@@ -692,7 +697,7 @@ class DeviceGuardTest {
       runASecond(again);
     }
     probe.expectTerminated(again);
-    assertThat(destroyed).hasValue(1);
+    assertThat(destroyed).hasPositiveValue();
   }
 
   @Test
@@ -991,6 +996,7 @@ class DeviceGuardTest {
     await(() -> assertThat(vault.ready()).isEmpty());
     pass(Duration.ofMinutes(5));
     beatTaken();
+    await(() -> assertThat(marks.get(marks.size() - 1).heldAt(clock.get())).isPositive());
     KIT.stop(guard);
     ActorRef<GuardMessage> again = guard();
     pass(Duration.ofMinutes(4));
@@ -1139,7 +1145,7 @@ class DeviceGuardTest {
     try {
       runUntilErased(guard);
       probe.expectTerminated(guard, Duration.ofSeconds(60));
-      assertThat(destroyed).hasValue(1);
+      assertThat(destroyed).hasPositiveValue();
       assertThat(marks.get(marks.size() - 1).erased()).isTrue();
     } finally {
       hanging.countDown();
