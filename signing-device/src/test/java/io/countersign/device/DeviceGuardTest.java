@@ -71,9 +71,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -111,6 +114,7 @@ class DeviceGuardTest {
 
   private final AtomicInteger destroyed = new AtomicInteger();
   private final AtomicInteger tokenFailures = new AtomicInteger();
+  private final AtomicReference<ExecutorService> markThread = new AtomicReference<>();
   private volatile boolean portTaken;
   private volatile List<String> onlyRemoved = List.of();
   private final AtomicReference<Consumer<byte[]>> sink = new AtomicReference<>();
@@ -266,6 +270,12 @@ class DeviceGuardTest {
   private MarkStore store() {
     return new MarkStore() {
       @Override
+      public ExecutorService thread() {
+        markThread.set(MarkStore.super.thread());
+        return markThread.get();
+      }
+
+      @Override
       public Mark read() {
         return marks.get(marks.size() - 1);
       }
@@ -289,7 +299,28 @@ class DeviceGuardTest {
 
   /** Lets a second pass, and waits until the guard has looked at the clock. */
   private void runASecond(ActorRef<GuardMessage> guard) {
+    awaitMarkWritten(guard);
     pass(Duration.ofSeconds(1));
+    tick(guard);
+  }
+
+  /**
+   * Waits until the guard knows the result of the running write, unless the test hangs the disk.
+   * Otherwise the clock could outrun the write, which the guard would take for a failure.
+   */
+  private void awaitMarkWritten(ActorRef<GuardMessage> guard) {
+    ExecutorService disk = markThread.get();
+    if (disk != null && marksHang.get().getCount() == 0) {
+      try {
+        CompletableFuture.runAsync(() -> {}, disk).join();
+      } catch (RejectedExecutionException ended) {
+        return;
+      }
+      tick(guard);
+    }
+  }
+
+  private void tick(ActorRef<GuardMessage> guard) {
     int before = reads.get();
     for (int tick = 0; tick < 5; tick++) {
       guard.tell(new GuardMessage.Ticked());
@@ -300,10 +331,6 @@ class DeviceGuardTest {
         () -> assertThat(reads.get() > before + 4 || destroyed.get() > 0).isTrue());
   }
 
-  /**
-   * Lets time pass until the files are destroyed. That may happen more than once: the clock can
-   * outrun a write of the mark, and the guard repeats the destruction while the mark is overdue.
-   */
   private void runUntilErased(ActorRef<GuardMessage> guard) {
     for (long left = 2 * eraseAfter.toSeconds(); left > 0 && destroyed.get() == 0; left--) {
       runASecond(guard);
@@ -412,12 +439,11 @@ class DeviceGuardTest {
     probe.expectTerminated(guard);
     assertThat(gate.isOpen()).isFalse();
     assertThat(vault.ready()).isEmpty();
-    assertThat(destroyed).hasPositiveValue();
+    assertThat(destroyed).hasValue(1);
     assertThat(marks.get(marks.size() - 1).erased()).isTrue();
-    int before = destroyed.get();
     ActorRef<GuardMessage> again = guard();
     probe.expectTerminated(again);
-    assertThat(destroyed).as("what was interrupted is done again").hasValue(before + 1);
+    assertThat(destroyed).as("what was interrupted is done again").hasValue(2);
     assertThat(kinds())
         .containsExactly(
             "node-guard-armed",
@@ -541,7 +567,7 @@ class DeviceGuardTest {
       pass(Duration.ofSeconds(5));
       await(() -> assertThat(vault.ready()).isEmpty());
       runUntilErased(guard);
-      await(() -> assertThat(destroyed).hasPositiveValue());
+      await(() -> assertThat(destroyed).hasValue(1));
     } finally {
       still.shutdownTestKit();
     }
@@ -697,7 +723,7 @@ class DeviceGuardTest {
       runASecond(again);
     }
     probe.expectTerminated(again);
-    assertThat(destroyed).hasPositiveValue();
+    assertThat(destroyed).hasValue(1);
   }
 
   @Test
@@ -1145,7 +1171,7 @@ class DeviceGuardTest {
     try {
       runUntilErased(guard);
       probe.expectTerminated(guard, Duration.ofSeconds(60));
-      assertThat(destroyed).hasPositiveValue();
+      assertThat(destroyed).hasValue(1);
       assertThat(marks.get(marks.size() - 1).erased()).isTrue();
     } finally {
       hanging.countDown();
