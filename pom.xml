@@ -924,6 +924,24 @@
                   </oldVersions>
                 </configuration>
               </execution>
+              <execution>
+                <id>0.7.0</id>
+                <configuration>
+                  <oldVersions>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.7.0/protocol/target/protocol-0.7.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.7.0/signing-device/target/signing-device-0.7.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.7.0/authorizing-agent/target/authorizing-agent-0.7.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.7.0/coordinator/target/coordinator-0.7.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.7.0/deploy/client/target/deploy-client-0.7.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.7.0/deploy/node/target/deploy-node-0.7.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.7.0/deploy/service/target/deploy-service-0.7.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.7.0/deploy/admin/target/deploy-admin-0.7.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.7.0/deploy/cli/target/deploy-cli-0.7.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.7.0/deploy/lab/target/deploy-lab-0.7.0-SNAPSHOT.jar</path></oldVersion>
+                    <oldVersion implementation="japicmp.maven.ConfigurationFile"><path>${env.RELEASES}/0.7.0/deploy/target/deploy-0.7.0-SNAPSHOT.jar</path></oldVersion>
+                  </oldVersions>
+                </configuration>
+              </execution>
             </executions>
           </plugin>
         </plugins>

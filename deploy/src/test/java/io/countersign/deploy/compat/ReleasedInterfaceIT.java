@@ -28,7 +28,7 @@ class ReleasedInterfaceIT {
       Set.of("description", "summary", "example", "info", "enum");
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
   void everyCommandAndOptionStillExists(String release) throws IOException {
 
     assertThat(releasedCommands(release))
@@ -39,7 +39,7 @@ class ReleasedInterfaceIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"})
+  @ValueSource(strings = {"0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
   void noReleasedCommandRequiresANewOption(String release) throws IOException {
     List<String> released = releasedCommands(release);
 
@@ -90,7 +90,9 @@ class ReleasedInterfaceIT {
     "0.5.0/openapi.json, coordinator/http, /v1/requests/post/responses/202",
     "0.5.0/service-openapi.json, service/internal/http, /v1/do/post/responses/200",
     "0.6.0/openapi.json, coordinator/http, /v1/requests/post/responses/202",
-    "0.6.0/service-openapi.json, service/internal/http, /v1/do/post/responses/200"
+    "0.6.0/service-openapi.json, service/internal/http, /v1/do/post/responses/200",
+    "0.7.0/openapi.json, coordinator/http, /v1/requests/post/responses/202",
+    "0.7.0/service-openapi.json, service/internal/http, /v1/do/post/responses/200"
   })
   void everyRouteAnswerAndFieldOfTheApiStillExists(String frozen, String owner, String answer)
       throws IOException {
