@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -199,6 +200,7 @@ class ListSigningIT {
     sign(inOneFile());
     assertThat(WHOLE_FILES).hasValue(1);
     assertThat(folder.resolve("evidence").toFile().list())
+        .filteredOn(name -> !name.matches("signing\\.conf\\.\\w+\\.release"))
         .containsOnly("signing.conf.evidence", "signing.conf.release");
     assertThat(verify(inOneFile()).failure()).isEmpty();
     assertThat(verify(list(RULES)).failure()).isEmpty();
@@ -212,6 +214,53 @@ class ListSigningIT {
     }
     Files.delete(oneFile());
     assertThat(verify(inOneFile()).failure()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLaterReleaseKeepsTheEvidenceOfAnEarlierOne(boolean oneFile) throws Exception {
+    String settings = "from = \"DIR/dist\", one-evidence-file = " + oneFile;
+    String first = sign(list("signing.conf", settings, RULES)).release();
+    Files.move(folder.resolve("dist"), folder.resolve("dist-1"));
+    Files.move(folder.resolve("signed"), folder.resolve("signed-1"));
+    Files.createDirectories(folder.resolve("dist"));
+    write("dist/a.txt", "three");
+    String second = sign(list("signing.conf", settings, RULES)).release();
+    assertThat(verify(list("signing.conf", settings, RULES)).release()).isEqualTo(second);
+    assertThat(folder.resolve("evidence/earlier-releases").toFile().list()).containsOnly(first);
+
+    for (String name : List.of("dist", "signed")) {
+      Files.move(folder.resolve(name), folder.resolve(name + "-2"));
+      Files.move(folder.resolve(name + "-1"), folder.resolve(name));
+    }
+    ListedFiles earlier = list("signing.conf", settings, RULES);
+    assertThat(verify(earlier).release()).isEqualTo(first);
+    assertFails(verify(earlier, "key=other"), Kind.UNMET, "key=other");
+  }
+
+  @Test
+  void listsOfOneNameShareTheDirectoryOfEvidence() throws Exception {
+    List<ListedFiles> lists = new ArrayList<>();
+    List<String> releases = new ArrayList<>();
+    for (String part : List.of("a", "b")) {
+      Files.createDirectories(folder.resolve(part));
+      write(part + "/" + part + ".txt", part);
+      String settings = "one-evidence-file = true, from = \"DIR/" + part + "\"";
+      lists.add(list(part + "/signing.conf", settings, "{ files = \"*.txt\", key = main }"));
+      releases.add(sign(lists.get(lists.size() - 1)).release());
+    }
+    ListedFiles next =
+        list(
+            "next.conf",
+            "from = \"DIR/dist\", after = \"DIR/a/signing.conf\"",
+            "{ files = x/a.txt, key = main }");
+    sign(next);
+    assertThat(verify(next).batches().get(0).request().name()).endsWith(releases.get(0));
+    POSTS.set(0);
+    assertThat(sign(lists.get(0)).release()).isEqualTo(releases.get(0));
+    assertThat(POSTS).hasValue(0);
+    assertThat(verify(lists.get(0)).release()).isEqualTo(releases.get(0));
+    assertThat(verify(lists.get(1)).release()).isEqualTo(releases.get(1));
   }
 
   @Test

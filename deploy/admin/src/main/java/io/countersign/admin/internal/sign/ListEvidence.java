@@ -8,17 +8,24 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** The stored evidence of a list: a file for each signature, or one for the release. */
-record ListEvidence(SigningList list, Optional<ReleaseEvidence> release) {
+/**
+ * The stored evidence of a list: a file for each signature, or one for the release.
+ *
+ * @param folder the list's directory {@code evidence}, or one of {@link EarlierEvidence#folders}
+ */
+record ListEvidence(SigningList list, Path folder, Optional<ReleaseEvidence> release) {
   /** Opens the form that the list names, or the other if only that is there. */
-  static ListEvidence open(ListedFiles files) throws IOException {
+  static ListEvidence open(ListedFiles files, Path folder) throws IOException {
     SigningList list = files.list();
+    EarlierEvidence earlier = new EarlierEvidence(list);
+    Path file = earlier.place(folder, releaseFile(list));
     boolean one =
-        Files.isRegularFile(releaseFile(list))
+        Files.isRegularFile(file)
             && (list.oneEvidenceFile()
-                || files.all().stream().map(ListedFiles.Item::evidence).noneMatch(Files::exists));
+                || files.all().stream()
+                    .noneMatch(item -> Files.exists(earlier.place(folder, item.evidence()))));
     return new ListEvidence(
-        list, one ? Optional.of(EvidenceFiles.readRelease(releaseFile(list))) : Optional.empty());
+        list, folder, one ? Optional.of(EvidenceFiles.readRelease(file)) : Optional.empty());
   }
 
   static Path releaseFile(SigningList list) {
@@ -28,22 +35,23 @@ record ListEvidence(SigningList list, Optional<ReleaseEvidence> release) {
   /** Returns a signature's path in the release's file. */
   static String path(SigningList list, ListedFiles.Item item) {
     return ListedFiles.portable(
-        list.to()
-            .toAbsolutePath()
-            .normalize()
-            .relativize(item.result().toAbsolutePath().normalize()));
+        ListedFiles.absolute(list.to()).relativize(ListedFiles.absolute(item.result())));
   }
 
   /** Returns the file that has a signature's evidence, or should have it. */
   Path file(ListedFiles.Item item) {
-    return release.isPresent() || (list.oneEvidenceFile() && !Files.exists(item.evidence()))
-        ? releaseFile(list)
-        : item.evidence();
+    EarlierEvidence earlier = new EarlierEvidence(list);
+    Path kept = earlier.place(folder, item.evidence());
+    // The archive has only those files of a release that were replaced.
+    Path own = Files.exists(kept) ? kept : item.evidence();
+    return release.isPresent() || (list.oneEvidenceFile() && !Files.exists(own))
+        ? earlier.place(folder, releaseFile(list))
+        : own;
   }
 
   SplitEvidence of(ListedFiles.Item item) throws IOException {
     return release.isPresent()
         ? EvidenceFiles.checked(() -> release.get().get(path(list, item)))
-        : EvidenceFiles.readFor(item.evidence(), item.result());
+        : EvidenceFiles.readFor(file(item), item.result());
   }
 }

@@ -17,25 +17,34 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
-/** Stores the evidence of a list in the form that it names. Thread-safe. */
+/**
+ * Stores the evidence of a list in the form that it names. The evidence of another release goes to
+ * {@link EarlierEvidence} before it is replaced. Thread-safe.
+ */
 public final class ListEvidenceWriter {
   private final ListedFiles files;
   private final SigningList list;
   private final Map<Path, OutputFile> outputs = new HashMap<>();
   private final ReleaseEvidence release = new ReleaseEvidence();
+  private final Consumer<String> progress;
+  private final Set<Path> reported = new HashSet<>();
 
   /**
    * Checks the destinations.
    *
    * @param others further files that the command reads, which no evidence may replace
    */
-  ListEvidenceWriter(ListedFiles files, List<Path> others) {
+  ListEvidenceWriter(ListedFiles files, List<Path> others, Consumer<String> progress) {
     this.files = files;
+    this.progress = progress;
     this.list = files.list();
     List<ListedFiles.Item> all = files.all();
     if (list.oneEvidenceFile() && all.size() > ReleaseEvidence.MAX_ENTRIES) {
@@ -60,18 +69,24 @@ public final class ListEvidenceWriter {
     inputs.addAll(List.of(item.input(), list.file()));
     item.rule().certificate().ifPresent(inputs::add);
     try {
-      // Evidence may be overwritten: it is written after the signature, whose file needs --force.
-      return ListedJobs.output(file, /* force= */ true, inputs);
+      return ListedJobs.output(list.evidence(), file, /* force= */ true, inputs);
     } catch (IOException | AdminException e) {
       throw list.mistake(item.rule().line(), Causes.of(e));
     }
   }
 
   /** Takes verified evidence. A release's file is written only by {@link #finish}. */
-  synchronized void add(ListedFiles.Item item, SplitEvidence evidence) throws InterruptedException {
+  synchronized void add(ListedFiles.Item item, SplitEvidence evidence)
+      throws IOException, InterruptedException {
     if (list.oneEvidenceFile()) {
       release.put(ListEvidence.path(list, item), evidence);
     } else {
+      if (Files.isRegularFile(item.evidence())) {
+        Optional<String> stored = releaseOf(item);
+        if (!stored.equals(EarlierEvidence.release(evidence))) {
+          keep(item.evidence(), stored);
+        }
+      }
       write(item.evidence(), evidence.whole().octets());
     }
   }
@@ -83,8 +98,8 @@ public final class ListEvidenceWriter {
       return;
     }
     Path file = ListEvidence.releaseFile(list);
-    if (collected.size() < files.all().size() && Files.exists(file)) {
-      keepEarlier(file, collected);
+    if (Files.isRegularFile(file)) {
+      mergeOrKeep(file, collected);
     }
     byte[] content = release.octets();
     if (content.length > EvidenceFile.MAX_OCTETS) {
@@ -96,27 +111,54 @@ public final class ListEvidenceWriter {
     write(file, content);
   }
 
-  /** Keeps the evidence of the results that this run has not replaced, as separate files would. */
-  private void keepEarlier(Path file, Set<String> collected) throws IOException {
+  private Optional<String> releaseOf(ListedFiles.Item item) throws IOException {
     try {
-      ReleaseEvidence earlier = EvidenceFiles.readRelease(file);
-      Set<String> kept = new HashSet<>(earlier.paths());
-      kept.removeAll(collected);
-      files.all().stream()
-          .map(item -> ListEvidence.path(list, item))
-          .filter(kept::contains)
-          .forEach(path -> release.put(path, earlier.get(path)));
-    } catch (VerificationException | EvidenceException damaged) {
-      // The next run fetches these entries again.
+      return EarlierEvidence.release(EvidenceFiles.readFor(item.evidence(), item.result()));
+    } catch (AdminException | EvidenceException damaged) {
+      return Optional.empty();
     }
   }
 
-  /** Writes a verified release's evidence in the list's form, if it is stored in the other. */
-  void convert() throws IOException, InterruptedException {
-    if (outputs.keySet().stream().allMatch(Files::exists)) {
+  /** Takes over what an earlier run has collected of this release, and archives anything else. */
+  private void mergeOrKeep(Path file, Set<String> collected)
+      throws IOException, InterruptedException {
+    Optional<String> own = EarlierEvidence.release(release.get(collected.iterator().next()));
+    Set<String> missing = new HashSet<>();
+    files.all().forEach(item -> missing.add(ListEvidence.path(list, item)));
+    missing.removeAll(collected);
+    Set<Optional<String>> others = new LinkedHashSet<>();
+    try {
+      ReleaseEvidence stored = EvidenceFiles.readRelease(file);
+      for (String path : stored.paths()) {
+        SplitEvidence entry = stored.get(path);
+        Optional<String> id = EarlierEvidence.release(entry);
+        if (id.equals(own) && missing.contains(path)) {
+          release.put(path, entry);
+        } else if (!id.equals(own) || !collected.contains(path)) {
+          others.add(id);
+        }
+      }
+    } catch (VerificationException | EvidenceException damaged) {
+      others.add(Optional.empty());
+    }
+    if (!others.isEmpty()) {
+      keep(file, others.iterator().next());
+    }
+  }
+
+  private void keep(Path file, Optional<String> id) throws IOException, InterruptedException {
+    Path folder = new EarlierEvidence(list).keep(file, id);
+    if (reported.add(folder)) {
+      progress.accept(list.about("the evidence of an earlier release is now in " + folder));
+    }
+  }
+
+  /** Writes a verified release's evidence in the list's form and place, unless it is there. */
+  void convert(ListEvidence stored) throws IOException, InterruptedException {
+    if (stored.folder().equals(list.evidence())
+        && outputs.keySet().stream().allMatch(Files::exists)) {
       return;
     }
-    ListEvidence stored = ListEvidence.open(files);
     for (ListedFiles.Item item : files.all()) {
       add(item, stored.of(item));
     }

@@ -21,11 +21,8 @@ import io.countersign.client.internal.PreparedRequest;
 import io.countersign.client.internal.ReleaseRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.deploy.client.ApiException;
-import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.deploy.review.internal.SafeText;
-import io.countersign.protocol.evidence.Hex;
 import io.countersign.protocol.evidence.SigningRequest;
-import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -50,7 +47,6 @@ import java.util.concurrent.Future;
  * same call, repeated later, collects the signatures.
  */
 public final class ListSigning {
-  private static final int RECEIPT_BYTES = 256;
   private static final int MOST_FETCHES = 16;
 
   private final SigningSession session;
@@ -103,7 +99,7 @@ public final class ListSigning {
     this.options = options;
     this.force = force;
     this.jobs = new ListedJobs(session, files, force, inputs);
-    this.evidence = new ListEvidenceWriter(files, inputs);
+    this.evidence = new ListEvidenceWriter(files, inputs, this::say);
   }
 
   /** Asks or resumes, waits, and writes each result with its evidence. Call it once. */
@@ -118,10 +114,9 @@ public final class ListSigning {
     String after = previousRound();
     Optional<Result> finished = finished(after);
     if (finished.isPresent()) {
-      evidence.convert();
       return finished.get();
     }
-    OutputFile receipt = ListedJobs.output(files.list().receipt(), /* force= */ true, List.of());
+    List<OutputFile> receipts = files.list().receipt().outputs();
     List<ReleaseRequests.Part> parts = new ArrayList<>();
     files
         .byKey()
@@ -144,7 +139,9 @@ public final class ListSigning {
     }
     if (written == files.all().size()) {
       String line = receipt(release.id(), after) + "\n";
-      receipt.write(Octets.of(line.getBytes(StandardCharsets.UTF_8)));
+      for (OutputFile receipt : receipts) {
+        receipt.write(Octets.of(line.getBytes(StandardCharsets.UTF_8)));
+      }
     }
     if (hasEnded()) {
       release.forget();
@@ -155,22 +152,8 @@ public final class ListSigning {
   }
 
   private String previousRound() throws IOException {
-    Optional<Path> receipt = files.list().after();
-    if (receipt.isEmpty()) {
-      return "";
-    }
-    String id = read(receipt.get()).split(" ", 2)[0];
-    if (!Hex.spells(id, ReleasePart.ID_BYTES)) {
-      throw new AdminException(
-          Reason.LOCAL,
-          "%s has 'after', but %s is missing or damaged: collect the previous round here first"
-              .formatted(files.list().file(), receipt.get()));
-    }
-    return id;
-  }
-
-  private static String read(Path receipt) throws IOException {
-    return Files.isRegularFile(receipt) ? TextFile.line(receipt, RECEIPT_BYTES) : "";
+    Optional<ListReceipt> receipt = files.list().after();
+    return receipt.isEmpty() ? "" : receipt.get().release(files.list());
   }
 
   /** Returns the release's id, then a digest of what it was made from. */
@@ -180,8 +163,8 @@ public final class ListSigning {
   }
 
   /** Returns the release that an earlier run has collected, if all of it still verifies. */
-  private Optional<Result> finished(String after) throws IOException {
-    String receipt = read(files.list().receipt());
+  private Optional<Result> finished(String after) throws IOException, InterruptedException {
+    String receipt = files.list().receipt().read();
     String id = receipt.split(" ", 2)[0];
     if (force
         || receipt.isEmpty()
@@ -190,13 +173,15 @@ public final class ListSigning {
       return Optional.empty();
     }
     ListVerification.Result found = verification().signatures();
+    if (found.failure().isPresent() || !found.release().equals(id)) {
+      return Optional.empty();
+    }
+    evidence.convert(ListEvidence.open(files, found.evidence()));
     List<BatchState> batches =
         found.batches().stream()
             .map(one -> new BatchState(one.request().key(), one.id().hex(), "completed"))
             .toList();
-    return found.failure().isEmpty() && found.release().equals(id)
-        ? Optional.of(new Result(id, batches, List.of()))
-        : Optional.empty();
+    return Optional.of(new Result(id, batches, List.of()));
   }
 
   private ListVerification verification() {

@@ -50,15 +50,21 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
    * @param failure that of the first file, or else of the whole; empty if all is good
    * @param findings the printable lines of {@link ListFindings}, rejections first
    * @param stale true if a signature, checksum or index does not fit a signed copy
+   * @param evidence the directory from which the evidence was read
    */
   public record Result(
       List<Checked> files,
       List<SignedRequest> batches,
       Optional<AdminException> failure,
       List<String> findings,
-      boolean stale) {
-    Result(List<Checked> files, List<SignedRequest> batches, Optional<AdminException> failure) {
-      this(files, batches, failure, List.of(), false);
+      boolean stale,
+      Path evidence) {
+    Result(
+        List<Checked> files,
+        List<SignedRequest> batches,
+        Optional<AdminException> failure,
+        Path evidence) {
+      this(files, batches, failure, List.of(), false, evidence);
     }
 
     /** Returns the release's id; empty after a failure. */
@@ -83,31 +89,68 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
                 findings.warnings().stream())
             .toList();
     if (signed.failure().isPresent() || !stale || !strict) {
-      return new Result(signed.files(), signed.batches(), signed.failure(), lines, stale);
+      return new Result(
+          signed.files(), signed.batches(), signed.failure(), lines, stale, signed.evidence());
     }
     AdminException rejected =
         new VerificationException(Kind.ALTERED, "NOT ACCEPTED: " + String.join("; ", rejections));
-    return new Result(signed.files(), List.of(), Optional.of(rejected), lines, stale);
+    return new Result(
+        signed.files(), List.of(), Optional.of(rejected), lines, stale, signed.evidence());
+  }
+
+  /** Checks the signatures against the latest evidence, or else that of an earlier release. */
+  Result signatures() throws IOException {
+    Result latest = signatures(files.list().evidence());
+    if (latest.failure().isEmpty()) {
+      return latest;
+    }
+    for (Path folder : new EarlierEvidence(files.list()).folders()) {
+      if (isOfTheseFiles(folder)) {
+        Result earlier = signatures(folder);
+        // A demand that is not met says more than that the latest evidence is of other files.
+        if (earlier.failure().isEmpty() || !isOfTheseFiles(files.list().evidence())) {
+          return earlier;
+        }
+      }
+    }
+    return latest;
+  }
+
+  /** Returns true if a directory has good evidence of each signature, whatever is demanded. */
+  private boolean isOfTheseFiles(Path folder) throws IOException {
+    ListVerification lenient = new ListVerification(files, ring, new Demands(List.of()));
+    EvidenceRecords records = new EvidenceRecords(ring);
+    try {
+      ListEvidence stored = ListEvidence.open(files, folder);
+      for (ListedFiles.Item item : files.all()) {
+        if (lenient.checkStored(item, stored, records).failure().isPresent()) {
+          return false;
+        }
+      }
+      return true;
+    } catch (VerificationException damaged) {
+      return false;
+    }
   }
 
   /** Checks every file, also after one has failed. */
-  Result signatures() throws IOException {
+  private Result signatures(Path folder) throws IOException {
     ListEvidence stored;
     try {
-      stored = ListEvidence.open(files);
+      stored = ListEvidence.open(files, folder);
     } catch (VerificationException e) {
       String cause =
           "NOT ACCEPTED: " + ListEvidence.releaseFile(files.list()) + ": " + e.getMessage();
       return new Result(
-          List.of(), List.of(), Optional.of(new VerificationException(e.kind(), cause)));
+          List.of(), List.of(), Optional.of(new VerificationException(e.kind(), cause)), folder);
     }
     List<Checked> all = checkAll(stored);
     Optional<AdminException> failure =
         all.stream().flatMap(one -> one.verdict().failure().stream()).findFirst();
     try {
-      return new Result(all, failure.isEmpty() ? release(all, stored) : List.of(), failure);
+      return new Result(all, failure.isEmpty() ? release(all, stored) : List.of(), failure, folder);
     } catch (AdminException e) {
-      return new Result(all, List.of(), Optional.of(e));
+      return new Result(all, List.of(), Optional.of(e), folder);
     }
   }
 

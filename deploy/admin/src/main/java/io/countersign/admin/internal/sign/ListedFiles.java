@@ -67,8 +67,8 @@ public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey)
   /** Returns the absolute paths of all that the list writes for these items. */
   static Set<Path> written(SigningList list, List<Item> items) {
     Set<Path> all = new HashSet<>();
-    all.add(absolute(list.receipt()));
-    all.add(absolute(list.evidence().resolve(list.file().getFileName() + ".evidence")));
+    list.receipt().files().forEach(file -> all.add(absolute(file)));
+    all.add(absolute(ListEvidence.releaseFile(list)));
     items.forEach(one -> all.addAll(List.of(absolute(one.result), absolute(one.evidence))));
     return all;
   }

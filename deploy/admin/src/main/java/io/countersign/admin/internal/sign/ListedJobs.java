@@ -105,10 +105,22 @@ final class ListedJobs {
     List<Path> inputs = new ArrayList<>(others);
     inputs.addAll(List.of(item.input(), files.list().file()));
     item.rule().certificate().ifPresent(inputs::add);
-    return new SignatureOutput(output(item.result(), force, inputs), Optional.empty());
+    return new SignatureOutput(
+        output(files.list().to(), item.result(), force, inputs), Optional.empty());
   }
 
-  static OutputFile output(Path file, boolean force, List<Path> inputs) throws IOException {
+  /**
+   * Checks a destination, and creates its directory.
+   *
+   * @param top the directory that the user named. A link below it may have come with an unpacked
+   *     archive, and may lead anywhere
+   */
+  static OutputFile output(Path top, Path file, boolean force, List<Path> inputs)
+      throws IOException {
+    Path below = ListedFiles.absolute(top).relativize(ListedFiles.absolute(file));
+    for (Path step = below.getParent(); step != null; step = step.getParent()) {
+      OutputFile.derived(top.resolve(step).toString());
+    }
     Path folder = file.toAbsolutePath().resolveSibling("");
     if (!Files.isDirectory(folder)) {
       Files.createDirectories(folder);

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param from the directory of the inputs
  * @param to the directory of the results
  * @param consoles the addresses at which people approve
- * @param after the file that holds the id of the previous round
+ * @param after the receipt of the previous round
  * @param signedPaths true if each request names its file's directory below {@code from}
  * @param oneEvidenceFile true if one file holds the evidence of the whole release
  * @param except the patterns of files that no rule takes, each with its line
@@ -31,7 +31,7 @@ public record SigningList(
     Path to,
     Path evidence,
     List<String> consoles,
-    Optional<Path> after,
+    Optional<ListReceipt> after,
     boolean signedPaths,
     boolean oneEvidenceFile,
     Map<String, Integer> except,
@@ -85,18 +85,18 @@ public record SigningList(
     return Path.of(file + PendingFile.SUFFIX);
   }
 
-  /** Returns the file that takes the id of a list's finished release. */
-  static Path receipt(Path list, Path evidence) {
-    return evidence.resolve(list.getFileName() + ".release");
+  ListReceipt receipt() {
+    return new ListReceipt(file, evidence);
   }
 
-  Path receipt() {
-    return receipt(file, evidence);
+  /** Returns the directory of {@link EarlierEvidence}. */
+  Path earlierReleases() {
+    return evidence.resolve("earlier-releases");
   }
 
   /** Returns the absolute paths of the directories that hold output, and so no inputs. */
   List<Path> ownFolders() {
-    return Stream.of(to, evidence, pending())
+    return Stream.of(to, evidence, earlierReleases(), pending())
         .map(ListedFiles::absolute)
         .filter(folder -> !ListedFiles.absolute(from).startsWith(folder))
         .toList();

@@ -128,11 +128,11 @@ final class SigningListReader {
     return path(root, "evidence").orElse(Path.of("evidence"));
   }
 
-  private Path receiptOf(Path other, ConfigObject root) {
+  private ListReceipt receiptOf(Path other, ConfigObject root) {
     SigningListReader reader = new SigningListReader(other);
     try {
-      Path receipt = SigningList.receipt(other, reader.evidence(reader.parse()));
-      if (receipt.equals(SigningList.receipt(file, evidence(root)))) {
+      ListReceipt receipt = new ListReceipt(other, reader.evidence(reader.parse()));
+      if (receipt.byName().equals(new ListReceipt(file, evidence(root)).byName())) {
         throw unusable("the previous round needs a list of another name");
       }
       return receipt;
