@@ -23,7 +23,7 @@ record Events(
   void happen(Event event) {
     switch (event) {
       case SIGN -> cast.requester().sign(cast.requester().document());
-      case BATCH -> cast.requester().signBatch();
+      case BATCH -> new BatchSigning(cast).run();
       case GRANT -> cast.requester().signUnderGrant();
       case REVOKE_CERTIFICATE -> crls.revoke();
       case ADD_PERSON -> staffing.addPerson();

@@ -7,6 +7,7 @@ import io.countersign.deploy.simulate.internal.site.Calls;
 import io.countersign.deploy.simulate.internal.site.Client;
 import io.countersign.deploy.simulate.internal.site.World;
 import io.countersign.deploy.simulate.internal.storage.Scratch;
+import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.form.Versions;
 import io.countersign.protocol.evidence.internal.key.KeyType;
@@ -197,10 +198,18 @@ public final class Life {
       cast.require(
           () -> requester.sign(requester.document()),
           () -> "cannot sign with key " + Client.KEY + ": " + requester.lastState());
+      if (isUnlockedForEachRequest()) {
+        new BatchSigning(cast).run();
+      }
       if (plan.isProtected()) {
         overstepping.tryAll();
       }
     }
+  }
+
+  private boolean isUnlockedForEachRequest() {
+    Custody custody = cast.machines().ring().policy().custody();
+    return custody.unlock(Client.KEY).equals(Custody.Storage.REQUEST);
   }
 
   private List<String> defects() {

@@ -23,7 +23,6 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
 import io.countersign.protocol.evidence.internal.key.KeyType;
-import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
@@ -43,14 +42,13 @@ import java.util.OptionalInt;
 import java.util.Random;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** The requester of a {@link Life}. It submits requests, and asks the people until each ends. */
 final class Requester {
   /** The validity of a request, and so the longest that a vote for a record blocks others. */
   static final Duration VALIDITY = Duration.ofMinutes(2);
 
-  private static final Duration TIMEOUT = Duration.ofSeconds(12);
+  static final Duration TIMEOUT = Duration.ofSeconds(12);
   private static final Duration LOOK = Duration.ofMillis(500);
   private static final Duration ASK_AGAIN = Duration.ofSeconds(3);
 
@@ -150,8 +148,8 @@ final class Requester {
   /** Submits a request that should fail, asks everybody once, and cancels it. */
   void tryOnce(Errand errand) {
     arm(errand.key());
-    calls.<Reply>call(to -> new CoordinatorCommand.Submit(errand.signed(), errand.content(), to));
-    askPeople(errand, /* everybody= */ false);
+    calls.call(submission(errand));
+    askPeople(errand, /* everybody= */ false, () -> {});
     calls.runFor(LOOK);
     cancel(errand);
   }
@@ -171,30 +169,6 @@ final class Requester {
           }
         });
     return signature.isPresent();
-  }
-
-  /** Has a batch of two documents approved and signed. */
-  void signBatch() {
-    List<Batch.Entry> entries =
-        Stream.of(document(), document())
-            .map(
-                one ->
-                    new Batch.Entry(
-                        one.name(),
-                        Purposes.DOCUMENT,
-                        one.signed().request().alg(),
-                        one.content().length(),
-                        one.signed().request().digest(),
-                        one.content(),
-                        one.signed().request().subject()))
-            .toList();
-    Errand batch = errand(Client.KEY, Batch.PURPOSE, "batch", Batch.of(entries).encode());
-    if (isApproved(batch)) {
-      List<SigningRequest> uses = Mandate.of(batch.signed(), batch.content()).entries();
-      for (int slot = 0; slot < uses.size(); slot++) {
-        use(batch, uses.get(slot), entries.get(slot).content(), OptionalInt.of(slot));
-      }
-    }
   }
 
   /** Has a grant of two signatures approved, and asks for three. */
@@ -236,7 +210,8 @@ final class Requester {
               terms.notBefore(),
               terms.notAfter(),
               Mandate.nonce(grant.id(), i));
-      signed += use(grant, use, document.content(), OptionalInt.empty()) ? 1 : 0;
+      signed +=
+          signUnder(grant, useOfMandate(use, document.content()), OptionalInt.empty()) ? 1 : 0;
     }
     if (signed > terms.count()) {
       world.trace().broken("I2", "a grant", "of " + terms.count() + " signatures gives " + signed);
@@ -244,19 +219,40 @@ final class Requester {
   }
 
   boolean isApproved(Errand mandate) {
+    return isApproved(mandate, () -> {});
+  }
+
+  /**
+   * Returns true if people approve a batch or grant in time.
+   *
+   * @param beforeEachPerson runs just before a person decides
+   */
+  boolean isApproved(Errand mandate, Runnable beforeEachPerson) {
     arm(mandate.key());
-    return pursue(mandate).filter(found -> !found.view().over()).isPresent()
+    return pursue(mandate, mandate, submission(mandate), beforeEachPerson)
+            .filter(found -> !found.view().over())
+            .isPresent()
         && mandates.add(mandate);
   }
 
-  private boolean use(Errand mandate, SigningRequest request, Octets content, OptionalInt slot) {
-    Errand use = known(Client.signed(world, request), content);
-    return isSigned(
-        use,
-        pursue(
-            use,
-            mandate,
-            to -> new CoordinatorCommand.SubmitUse(use.signed(), content, mandate.id(), slot, to)));
+  /** Signs a request that is made under a batch or grant. */
+  Errand useOfMandate(SigningRequest request, Octets content) {
+    return known(Client.signed(world, request), content);
+  }
+
+  /** Returns true if the ring signs a request under a batch or grant in time. */
+  boolean signUnder(Errand mandate, Errand use, OptionalInt slot) {
+    return isSigned(use, pursue(use, mandate, submission(mandate, use, slot), () -> {}));
+  }
+
+  static Function<ActorRef<Reply>, CoordinatorCommand> submission(
+      Errand mandate, Errand use, OptionalInt slot) {
+    return to ->
+        new CoordinatorCommand.SubmitUse(use.signed(), use.content(), mandate.id(), slot, to);
+  }
+
+  private static Function<ActorRef<Reply>, CoordinatorCommand> submission(Errand errand) {
+    return to -> new CoordinatorCommand.Submit(errand.signed(), errand.content(), to);
   }
 
   void cancel(Errand errand) {
@@ -326,8 +322,7 @@ final class Requester {
   }
 
   private Optional<Found> pursue(Errand errand) {
-    return pursue(
-        errand, errand, to -> new CoordinatorCommand.Submit(errand.signed(), errand.content(), to));
+    return pursue(errand, errand, submission(errand), () -> {});
   }
 
   /**
@@ -337,7 +332,10 @@ final class Requester {
    * @return empty if that does not happen in time
    */
   private Optional<Found> pursue(
-      Errand errand, Errand approved, Function<ActorRef<Reply>, CoordinatorCommand> submit) {
+      Errand errand,
+      Errand approved,
+      Function<ActorRef<Reply>, CoordinatorCommand> submit,
+      Runnable beforeEachPerson) {
     Instant end = world.now().plus(TIMEOUT);
     Instant nextRound = errand.equals(approved) ? world.now() : world.now().plus(ASK_AGAIN);
     boolean accepted = false;
@@ -370,7 +368,7 @@ final class Requester {
       }
       accepted = true;
       if (result.isEmpty() && !world.now().isBefore(nextRound)) {
-        askPeople(approved, everybody);
+        askPeople(approved, everybody, beforeEachPerson);
         everybody = true;
         nextRound = world.now().plus(ASK_AGAIN);
       }
@@ -379,7 +377,7 @@ final class Requester {
     return result;
   }
 
-  private void askPeople(Errand errand, boolean everybody) {
+  private void askPeople(Errand errand, boolean everybody, Runnable beforeEachPerson) {
     List<People.Actor> actors = new ArrayList<>(people.actors());
     if (careful) {
       List<LocksView.Share> locks = locks(errand.key());
@@ -389,6 +387,7 @@ final class Requester {
                   locks.stream().filter(one -> !one.agents().contains(actor.principal())).count()));
     }
     for (People.Actor actor : actors) {
+      beforeEachPerson.run();
       Optional<RequestView> view = people.approve(errand, actor);
       if (!everybody
           && view.filter(one -> !one.state().equals(RequestView.COLLECTING)).isPresent()) {

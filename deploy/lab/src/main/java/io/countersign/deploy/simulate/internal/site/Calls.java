@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Lets a script call the honest coordinator and wait, while the ring runs. */
@@ -41,24 +42,32 @@ public final class Calls {
 
   /** Returns the answer, unless the coordinator is down or ends meanwhile. */
   public <T> Optional<T> call(Function<ActorRef<T>, CoordinatorCommand> command) {
-    Optional<ActorRef<CoordinatorCommand>> api = coordinator.api();
-    if (api.isEmpty()) {
+    if (coordinator.api().isEmpty()) {
       return Optional.empty();
     }
     int incarnation = coordinator.incarnation();
     BooleanSupplier ended = () -> !coordinator.isUp() || coordinator.incarnation() != incarnation;
     List<T> answers = new ArrayList<>();
+    send(command, answers::add);
+    await(() -> !answers.isEmpty() || ended.getAsBoolean(), TIMEOUT);
+    return ended.getAsBoolean() ? Optional.empty() : answers.stream().findFirst();
+  }
+
+  /** Sends a command without waiting. It is lost if the coordinator is down. */
+  public <T> void send(Function<ActorRef<T>, CoordinatorCommand> command, Consumer<T> onAnswer) {
     Behavior<T> listener =
         Behaviors.receiveMessage(
             answer -> {
-              answers.add(answer);
+              onAnswer.accept(answer);
               return Behaviors.stopped();
             });
-    api.get()
-        .tell(
-            command.apply(world.actors().systemActorOf(listener, "call-" + ++made, Props.empty())));
-    await(() -> !answers.isEmpty() || ended.getAsBoolean(), TIMEOUT);
-    return ended.getAsBoolean() ? Optional.empty() : answers.stream().findFirst();
+    coordinator
+        .api()
+        .ifPresent(
+            api ->
+                api.tell(
+                    command.apply(
+                        world.actors().systemActorOf(listener, "call-" + ++made, Props.empty()))));
   }
 
   /** Runs the ring until a condition holds, and returns false if it does not in time. */
