@@ -57,23 +57,17 @@ public final class MandateRouter<M> {
     return requests.toRequest(message.id(), new RequestCommand.End(message), message.replyTo());
   }
 
-  /** Tells the open uses of a mandate if its approvers' decisions changed, or it ended. */
+  /** Tells the open uses of a mandate of every change of it, except that a slot was used. */
   public Behavior<M> onMandateChanged(RequestNotice.MandateChanged notice) {
     RequestState now = notice.mandate();
     Octets id = now.resolved().id();
     RequestState before = now.isOpen() ? openMandates.put(id, now) : openMandates.remove(id);
-    if (before == null || now.isEnded() || !hasSameDecisions(before, now)) {
+    if (before == null || !now.equalsApartFromSlots(before)) {
       openUses
           .getOrDefault(id, Set.of())
           .forEach(use -> tell(use, new RequestInput.MandateSeen(now)));
     }
     return Behaviors.same();
-  }
-
-  private static boolean hasSameDecisions(RequestState one, RequestState other) {
-    return one.approvals().equals(other.approvals())
-        && one.declined().equals(other.declined())
-        && one.withdrawn().equals(other.withdrawn());
   }
 
   /** Gives an open use its mandate's state, and tells a batch of a signed entry. */

@@ -283,6 +283,16 @@ public record RequestState(
         && mandate.used() == batch.slots();
   }
 
+  /**
+   * Returns true if two states of a batch or grant differ at most in the slots that are used. Its
+   * open uses depend on all the rest, such as approvals and unlock answers, so a new field counts
+   * too.
+   */
+  public boolean equalsApartFromSlots(RequestState other) {
+    return with(new MandateState(mandate.cover(), other.mandate.slots(), mandate.end()))
+        .equals(other);
+  }
+
   /** Returns the JWS that makes devices refuse this request: a veto, or the end of a mandate. */
   public Optional<String> prohibition() {
     return veto().map(RequestEvent.Dissented::evidence).or(mandate::end);
