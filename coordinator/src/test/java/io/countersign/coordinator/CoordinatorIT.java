@@ -7,6 +7,7 @@ import io.countersign.coordinator.internal.notice.AnnouncedRefusal;
 import io.countersign.coordinator.internal.notice.AnnouncedRequest;
 import io.countersign.coordinator.internal.notice.Announcement;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
+import io.countersign.coordinator.internal.request.BlockedRequests;
 import io.countersign.coordinator.internal.request.OversightViews;
 import io.countersign.protocol.evidence.AttemptPlan;
 import io.countersign.protocol.evidence.Role;
@@ -203,10 +204,16 @@ class CoordinatorIT {
     assertThat(waiting.canSucceed()).isFalse();
     assertThat(waiting.devices().text())
         .isEqualTo("devices 2 of 5 (down: device-1, device-2, device-3)");
+    awaitView(id, view -> view.state().equals(RequestView.WAITING));
+    BlockedRequests blocked = BlockedRequests.get(coordinator.system());
+    assertThat(blocked.oldestOfEachKey())
+        .singleElement()
+        .matches(one -> one.request().equals(id.hex()));
 
     net.revive("device-2");
 
     assertThat(coordinator.found(id, TIMEOUT).view().state()).isEqualTo("signed");
+    assertThat(blocked.oldestOfEachKey()).isEmpty();
   }
 
   @Test

@@ -23,6 +23,7 @@ import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.custody.RecordProgress;
 import io.countersign.coordinator.internal.health.DatabaseWatch;
 import io.countersign.coordinator.internal.pause.PauseBoard;
+import io.countersign.coordinator.internal.request.BlockedRequests;
 import io.countersign.coordinator.internal.request.OversightViews;
 import io.countersign.coordinator.internal.retention.ArchiveWatch;
 import io.countersign.coordinator.internal.retention.ArchivingView;
@@ -133,7 +134,7 @@ final class FactFinder {
                     own.join(),
                     Optional.of(signs()),
                     builds.join(),
-                    OversightViews.of(requests.join(), ring, requester),
+                    oversight(requests.join(), requester),
                     unread))
         .thenCombine(authorities, (facts, found) -> facts.with(found, issuers))
         .thenApply(facts -> facts.withPauses(PauseBoard.get(asker.system()).views()))
@@ -172,7 +173,12 @@ final class FactFinder {
   }
 
   CompletionStage<Oversight> oversight(String requester) {
-    return requests().thenApply(all -> OversightViews.of(all, setup.ring(), requester));
+    return requests().thenApply(all -> oversight(all, requester));
+  }
+
+  private Oversight oversight(List<RequestView> requests, String requester) {
+    return OversightViews.of(requests, setup.ring(), requester)
+        .with(BlockedRequests.get(asker.system()).oldestOfEachKey());
   }
 
   private CompletionStage<List<RequestView>> requests() {

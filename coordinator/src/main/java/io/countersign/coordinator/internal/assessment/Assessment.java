@@ -99,8 +99,9 @@ public record Assessment(List<Margin> margins, List<Finding> findings, List<Part
         shares.map(known -> new RequesterFindings(known, facts.pauses()));
     requesters.map(one -> one.find(findings)).ifPresent(findings::addAll);
     signs.ifPresent(known -> StartFindings.explain(findings, known, parties));
-    return new Assessment(
-        requesters.map(RequesterFindings::margins).orElse(List.of()), findings, parties);
+    List<Margin> margins = requesters.map(RequesterFindings::margins).orElse(List.of());
+    current.map(reports -> RequestFindings.of(reports, margins)).ifPresent(findings::addAll);
+    return new Assessment(margins, findings, parties);
   }
 
   /** Returns what the record and the remembered safeguards tell while no coordinator answers. */

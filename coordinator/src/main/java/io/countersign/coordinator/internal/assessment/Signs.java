@@ -35,7 +35,8 @@ public record Signs(List<Sign> signs, List<DeviceToken> deviceTokens, List<Flood
         list(json.path("floods"), Flood.class));
   }
 
-  private static <T> List<T> list(JsonNode array, Class<T> type) {
+  /** Reads an array of an answer, and takes a missing one as empty. */
+  static <T> List<T> list(JsonNode array, Class<T> type) {
     List<T> all = new ArrayList<>();
     array.forEach(one -> all.add(Json.readIgnoringUnknown("api", Json.write(one), type)));
     return List.copyOf(all);

@@ -15,6 +15,7 @@ import io.countersign.coordinator.internal.node.VetoForwarder;
 import io.countersign.coordinator.internal.notice.AnnouncedRefusal;
 import io.countersign.coordinator.internal.notice.AnnouncedRequest;
 import io.countersign.coordinator.internal.notice.Announcer;
+import io.countersign.coordinator.internal.request.BlockedRequests;
 import io.countersign.coordinator.internal.request.QuorumView;
 import io.countersign.coordinator.internal.request.RequestInput;
 import io.countersign.coordinator.internal.request.RequestViews;
@@ -120,6 +121,8 @@ final class RequestPublisher {
           .ifPresent(veto -> parts.vetoes().tell(toDevices(stored.resolved(), veto)));
       shown = Optional.of(view);
       listForResumers(stored, view);
+      BlockedRequests.get(context.getSystem())
+          .update(stored, view, quorumView, parts.clock().instant());
       long bytes =
           stored.isOpen() || stored.isMandate()
               ? stored.resolved().content().map(Octets::length).orElse(0)

@@ -30,7 +30,8 @@ public final class OversightViews {
             .orElse(true);
     return new Oversight(
         grants(views).stream().filter(one -> seesAll || one.requester().equals(caller)).toList(),
-        views.stream().flatMap(view -> difference(view).stream()).toList());
+        views.stream().flatMap(view -> difference(view).stream()).toList(),
+        List.of());
   }
 
   /** Returns the grants that are approved and not used up. */

@@ -16,6 +16,7 @@ import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.testing.TestLimits;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.DeviceProtocol;
 import java.time.Duration;
 import java.time.Instant;
@@ -117,6 +118,44 @@ class MandatesTest {
     assertThat(use.view().signers()).containsExactly("device-2", "device-3");
     assertThat(use.stored.signature()).isPresent();
     assertThat(use.stored.approvals()).containsOnlyKeys("device-2", "device-3");
+  }
+
+  @Test
+  void aUseIsBlockedFromItsFirstWaitUntilItCanSign() {
+    BlockedRequests blocked = new BlockedRequests();
+    approve(grant);
+    use.down("device-1");
+    submitUse(grant);
+    blocked.update(use.stored, use.view(), use.last.quorumView(), Instant.ofEpochSecond(100));
+    blocked.update(use.stored, use.view(), use.last.quorumView(), Instant.ofEpochSecond(200));
+
+    assertThat(blocked.oldestOfEachKey())
+        .singleElement()
+        .satisfies(
+            request -> {
+              assertThat(request.since()).isEqualTo(100);
+              assertThat(request.missing()).contains("down: device-1");
+            });
+
+    parent.agree(3);
+    use.feed(new RequestInput.MandateSeen(parent.stored));
+    blocked.update(use.stored, use.view(), use.last.quorumView(), Instant.ofEpochSecond(300));
+    assertThat(blocked.oldestOfEachKey()).isEmpty();
+  }
+
+  @Test
+  void openUsesNeedNotHearOfAUsedSlot() {
+    approve(grant);
+    var approved = parent.stored;
+    parent.feed(new RequestInput.SlotUsed(0, "document"));
+    assertThat(parent.stored).isNotEqualTo(approved).matches(approved::equalsApartFromSlots);
+
+    parent.feed(
+        new RequestInput.Decided(
+            List.of(
+                new RequestEvent.AnswerGiven(
+                    "device-1", "agent-1-1", Octets.EMPTY, Octets.EMPTY, Octets.EMPTY, 0))));
+    assertThat(parent.stored.equalsApartFromSlots(approved)).isFalse();
   }
 
   @Test

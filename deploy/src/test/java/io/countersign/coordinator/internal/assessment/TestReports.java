@@ -25,6 +25,7 @@ final class TestReports {
   private final List<CustodyView.Order> orders = new ArrayList<>();
   private final Map<String, String> builds = new HashMap<>();
   private final List<String> unread = new ArrayList<>();
+  private final List<BlockedRequest> blockedRequests = new ArrayList<>();
   private String coordinator = "hub";
   private Optional<Signs> signs = Optional.empty();
 
@@ -73,6 +74,11 @@ final class TestReports {
 
   TestReports from(String name) {
     coordinator = name;
+    return this;
+  }
+
+  TestReports blockedRequest(BlockedRequest request) {
+    blockedRequests.add(request);
     return this;
   }
 
@@ -129,7 +135,15 @@ final class TestReports {
         Instant.EPOCH,
         Optional.of(
             new Facts.Reports(
-                status, all, orders, List.of(), "", signs, unread, builds, Oversight.NONE)),
+                status,
+                all,
+                orders,
+                List.of(),
+                "",
+                signs,
+                unread,
+                builds,
+                Oversight.NONE.with(blockedRequests))),
         List.of());
   }
 
