@@ -5,6 +5,7 @@ import io.countersign.client.ClientException;
 import io.countersign.client.internal.http.Proxies;
 import io.countersign.client.internal.http.ProxyAdvice;
 import io.countersign.client.internal.http.Retries;
+import io.countersign.client.internal.http.TrustAdvice;
 import io.countersign.client.internal.http.WebAnswer;
 import io.countersign.client.internal.http.WebClient;
 import io.countersign.deploy.config.internal.TextFile;
@@ -13,7 +14,6 @@ import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.internal.oidc.JwkSets;
-import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -127,7 +127,7 @@ public final class OidcIssuer {
       String cause =
           who
               + " cannot be reached: "
-              + Causes.of(e)
+              + TrustAdvice.describe(e)
               + hint
               + ProxyAdvice.after(e, request.uri()).map(step -> "; " + step).orElse("");
       throw Retries.isTransient(e) ? new Outage(cause) : new IOException(cause);

@@ -1,32 +1,28 @@
 package io.countersign.admin.internal.setup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
+import io.countersign.admin.internal.setup.RepositoryApi.Answer;
 import io.countersign.client.internal.OidcIssuer;
-import io.countersign.client.internal.http.WebAnswer;
-import io.countersign.client.internal.http.WebClient;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.deploy.config.internal.SetupBlock.Ci;
 import io.countersign.deploy.config.internal.SetupBlock.CiSystem;
 import io.countersign.protocol.evidence.EvidenceException;
-import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Name;
 import java.io.IOException;
 import java.net.URI;
-import java.net.URLEncoder;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds a repository's CI system, issuer and id from its address, and the hash of the client
@@ -34,8 +30,6 @@ import java.util.stream.Collectors;
  */
 public record CiLookup(Listener listener) {
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
-  private static final int OK = 200;
-  private static final int MAX_ANSWER = 1 << 20;
 
   /** The address of a repository. */
   record Repository(String origin, String host, String path) {
@@ -59,40 +53,23 @@ public record CiLookup(Listener listener) {
           uri.getPath().substring(1));
     }
 
-    /** Returns the issuer that a system at this address has by default. */
-    String issuer(CiSystem system) {
-      return switch (system) {
-        case GITLAB -> origin;
-        case GITHUB ->
-            host.equals("github.com")
-                ? "https://token.actions.githubusercontent.com"
-                : isHostedByGitHub()
-                    ? "https://token.actions." + host
-                    : origin + "/_services/token";
-      };
-    }
-
-    String api(CiSystem system) {
-      return switch (system) {
-        case GITLAB ->
-            origin + "/api/v4/projects/" + URLEncoder.encode(path, StandardCharsets.UTF_8);
-        case GITHUB ->
-            (isHostedByGitHub() ? "https://api." + host : origin + "/api/v3") + "/repos/" + path;
-      };
-    }
-
-    boolean isHostedByGitHub() {
-      return host.equals("github.com") || host.endsWith(".ghe.com");
-    }
-
-    /** Returns the systems that this address may have. */
-    List<CiSystem> systems() {
-      if (isHostedByGitHub()) {
-        return List.of(CiSystem.GITHUB);
+    /** Returns the APIs that this address may have. A GitLab server may lie below any path. */
+    List<RepositoryApi> apis() {
+      RepositoryApi github = new RepositoryApi(CiSystem.GITHUB, origin, path);
+      if (RepositoryApi.isHostedByGitHub(host)) {
+        return List.of(github);
       }
-      return host.equals("gitlab.com")
-          ? List.of(CiSystem.GITLAB)
-          : List.of(CiSystem.GITLAB, CiSystem.GITHUB);
+      List<RepositoryApi> apis = new ArrayList<>();
+      String server = origin;
+      for (String rest = path; rest.contains("/"); rest = rest.substring(rest.indexOf('/') + 1)) {
+        apis.add(new RepositoryApi(CiSystem.GITLAB, server, rest));
+        server += "/" + rest.substring(0, rest.indexOf('/'));
+      }
+      if (host.equals("gitlab.com")) {
+        return apis.subList(0, 1);
+      }
+      // GitHub's paths have only an owner and a name.
+      return apis.size() == 1 ? List.of(apis.get(0), github) : apis;
     }
 
     @Override
@@ -102,44 +79,73 @@ public record CiLookup(Listener listener) {
   }
 
   /**
-   * Completes and checks what the team has said.
+   * The team's description of a repository.
    *
-   * @param id the id that was given, if any
-   * @param askId asks for the id of a repository that is not public; empty if nobody can be asked
+   * @param client the address from which jobs download the client archive
    */
-  public Ci find(
+  public record Given(
       String address,
+      Optional<CiSystem> system,
       Optional<String> id,
       Optional<String> issuer,
-      String client,
-      Supplier<Optional<String>> askId)
-      throws InterruptedException {
-    Repository repository = Repository.parse(address);
-    CiSystem system = system(repository, issuer);
-    Optional<String> found = publicId(repository, system);
-    String number =
-        id.or(() -> found)
-            .or(askId)
-            .map(String::strip)
-            .orElseThrow(
-                () ->
-                    mistake(
-                        "%s does not show its id to the public: check its address, and give --repository-id. %s"
-                            .formatted(repository, whereIdIs(repository, system))));
-    if (!SetupBlock.isRepositoryId(number)) {
-      throw mistake("a repository's id is a number. " + whereIdIs(repository, system));
-    }
-    compare(repository, number, found);
-    return new Ci(
-        system,
-        repository.toString(),
-        number,
-        issuer.orElse(repository.issuer(system)),
-        client.strip(),
-        ClientArchive.hash(client.strip(), TIMEOUT));
+      String client) {}
+
+  /** Reads a system's name as it is typed. */
+  public static CiSystem system(String typed) {
+    return Stream.of(CiSystem.values())
+        .filter(one -> one.label().equalsIgnoreCase(typed.strip()))
+        .findAny()
+        .orElseThrow(
+            () ->
+                mistake(
+                    "there is no CI system '%s': name github or gitlab"
+                        .formatted(Name.printable(typed))));
   }
 
-  /** Checks the issuer and the id of a ring file, which may have been edited. */
+  /**
+   * Completes and checks what the team has said.
+   *
+   * @param ask returns the answer to a question; empty if nobody can be asked
+   */
+  public Ci find(Given given, Function<String, Optional<String>> ask) throws InterruptedException {
+    Repository repository = Repository.parse(given.address());
+    List<Answer> answers = answers(repository);
+    List<Answer> likely =
+        likely(
+            given.system().isPresent() ? of(given.system().get(), repository, answers) : answers,
+            given.issuer());
+    Answer answer = likely.get(0);
+    if (likely.stream().map(one -> one.api().system()).distinct().count() > 1) {
+      String unclear = "the server of " + repository + " does not show which system it is";
+      CiSystem chosen =
+          system(
+              ask.apply("Is " + repository + " on github or gitlab? ")
+                  .orElseThrow(() -> mistake(unclear + ": give --ci-system github or gitlab")));
+      answer = of(chosen, repository, likely).get(0);
+    }
+    RepositoryApi api = answer.api();
+    requireNoOtherSystem(repository, answer, answers, "correct --ci-system");
+    if (answers.size() > 1) {
+      listener.progress(
+          "%s is set up as a repository on %s. If that is wrong, give --ci-system"
+              .formatted(repository, api.system().label()));
+    }
+    String id = (given.id().isPresent() ? given.id().get() : id(repository, answer, ask)).strip();
+    if (!SetupBlock.isRepositoryId(id)) {
+      throw mistake("a repository's id is a number. " + whereIdIs(api));
+    }
+    compare(repository, id, answer);
+    String client = given.client().strip();
+    return new Ci(
+        api.system(),
+        repository.toString(),
+        id,
+        given.issuer().orElse(api.issuer()),
+        client,
+        ClientArchive.hash(client, TIMEOUT));
+  }
+
+  /** Checks the system, the issuer and the id of a ring file, which may have been edited. */
   public void check(Ci ci) throws InterruptedException {
     Repository repository = Repository.parse(ci.repository());
     problemOf(ci.issuer())
@@ -147,48 +153,123 @@ public record CiLookup(Listener listener) {
             problem -> {
               throw mistake(problem + ". Correct setup.ci.issuer in the ring file");
             });
-    compare(repository, ci.id(), publicId(repository, ci.system()));
+    List<Answer> answers = answers(repository);
+    Answer answer = best(of(ci.system(), repository, answers)).get(0);
+    requireNoOtherSystem(repository, answer, answers, "correct setup.ci.system in the ring file");
+    compare(repository, ci.id(), answer);
   }
 
-  private void compare(Repository repository, String id, Optional<String> found) {
-    if (found.isEmpty()) {
-      listener.progress(
-          "warning: %s does not show its id to the public, so check yourself that it is %s"
-              .formatted(repository, id));
-    } else if (!found.get().equals(id)) {
+  private static List<Answer> answers(Repository repository) throws InterruptedException {
+    List<Answer> answers = new ArrayList<>();
+    for (RepositoryApi api : repository.apis()) {
+      answers.add(api.ask());
+    }
+    return answers;
+  }
+
+  private static List<Answer> of(CiSystem system, Repository repository, List<Answer> answers) {
+    List<Answer> own = answers.stream().filter(one -> one.api().system() == system).toList();
+    if (own.isEmpty()) {
       throw mistake(
-          "%s has the id %s, not %s: correct the address or the id"
-              .formatted(repository, found.get(), id));
+          "%s is no repository's address on %s: correct the address or the system"
+              .formatted(repository, system.label()));
+    }
+    return own;
+  }
+
+  /** Returns the answers that say most about their system. */
+  private static List<Answer> best(List<Answer> answers) {
+    return prefer(prefer(answers, Answer::recognized), one -> one.id().isPresent());
+  }
+
+  private static List<Answer> prefer(List<Answer> answers, Predicate<Answer> test) {
+    return answers.stream().anyMatch(test) ? answers.stream().filter(test).toList() : answers;
+  }
+
+  /** Returns the best answers whose issuer works. The issuer decides where the APIs do not. */
+  private static List<Answer> likely(List<Answer> answers, Optional<String> issuer)
+      throws InterruptedException {
+    List<Answer> best =
+        prefer(best(answers), one -> issuer.filter(one.api()::isUsualIssuer).isPresent());
+    List<Answer> working = new ArrayList<>();
+    Map<String, Optional<String>> problems = new LinkedHashMap<>();
+    for (Answer answer : best) {
+      String url = issuer.orElse(answer.api().issuer());
+      if (!problems.containsKey(url)) {
+        problems.put(url, problemOf(url));
+      }
+      if (problems.getOrDefault(url, Optional.empty()).isEmpty()) {
+        working.add(answer);
+      }
+    }
+    if (working.isEmpty()) {
+      throw mistake(
+          problems.values().stream().flatMap(Optional::stream).collect(Collectors.joining("; "))
+              + ". Check the address, or give --oidc-issuer. If this machine cannot reach the issuer, leave out --repository, and later run 'countersign member add-requester' with --oidc-keys");
+    }
+    return working;
+  }
+
+  /** Refuses a system whose claims no job of the repository would have. */
+  private static void requireNoOtherSystem(
+      Repository repository, Answer chosen, List<Answer> answers, String cure) {
+    Answer best = best(answers).get(0);
+    if (!chosen.recognized() && best.id().isPresent()) {
+      throw mistake(
+          "%s is on %s, not on %s: %s"
+              .formatted(
+                  repository, best.api().system().label(), chosen.api().system().label(), cure));
     }
   }
 
-  private static String whereIdIs(Repository repository, CiSystem system) {
-    return switch (system) {
-      case GITHUB -> "'gh api repos/" + repository.path() + " --jq .id' prints it";
+  private static String id(
+      Repository repository, Answer answer, Function<String, Optional<String>> ask) {
+    String id = answer.id().orElse(null);
+    if (id == null) {
+      String cause = repository + " " + answer.problem();
+      return ask.apply(cause + ". Its numeric id: ")
+          .orElseThrow(
+              () ->
+                  mistake(
+                      "%s: check its address, and give --repository-id. %s"
+                          .formatted(cause, whereIdIs(answer.api()))));
+    }
+    String owner = repository.toString().replaceFirst("[^/]+$", "");
+    Optional<String> foreign =
+        answer.movedTo().filter(to -> !to.replaceFirst("[^/]+$", "").equalsIgnoreCase(owner));
+    if (foreign.isPresent()) {
+      throw mistake(
+          "%s redirects to %s, which may have another owner. If that repository is yours, give its address, or --repository-id %s"
+              .formatted(repository, foreign.get(), id));
+    }
+    return id;
+  }
+
+  private void compare(Repository repository, String id, Answer answer) {
+    if (answer.id().isEmpty()) {
+      listener.progress(
+          "warning: %s %s, so check yourself that it is %s"
+              .formatted(repository, answer.problem(), id));
+    } else if (!answer.id().get().equals(id)) {
+      throw mistake(
+          "%s%s has the id %s, not %s: correct the address or the id"
+              .formatted(
+                  repository,
+                  answer.movedTo().map(to -> " redirects to " + to + ", which").orElse(""),
+                  answer.id().get(),
+                  id));
+    } else if (answer.movedTo().isPresent()) {
+      listener.progress(
+          "warning: %s redirects to %s, so the jobs of that repository may ask"
+              .formatted(repository, answer.movedTo().get()));
+    }
+  }
+
+  private static String whereIdIs(RepositoryApi api) {
+    return switch (api.system()) {
+      case GITHUB -> "'gh api repos/" + api.path() + " --jq .id' prints it";
       case GITLAB -> "It is the project ID in the project's general settings";
     };
-  }
-
-  /** Returns the system whose issuer answers. GitLab is its own issuer, and GitHub is not. */
-  private static CiSystem system(Repository repository, Optional<String> issuer)
-      throws InterruptedException {
-    List<String> problems = new ArrayList<>();
-    for (CiSystem system : repository.systems()) {
-      String url = issuer.orElse(repository.issuer(system));
-      if (system == CiSystem.GITLAB
-          && repository.systems().size() > 1
-          && !url.equals(repository.origin())) {
-        continue;
-      }
-      Optional<String> problem = problemOf(url);
-      if (problem.isEmpty()) {
-        return system;
-      }
-      problems.add(problem.get());
-    }
-    throw mistake(
-        problems.stream().distinct().collect(Collectors.joining("; "))
-            + ". Check the address, or give --oidc-issuer. If this machine cannot reach the issuer, leave out --repository, and later run 'countersign member add-requester' with --oidc-keys");
   }
 
   private static Optional<String> problemOf(String issuer) throws InterruptedException {
@@ -199,28 +280,6 @@ public record CiLookup(Listener listener) {
       return Optional.of(
           "cannot use the issuer %s (%s)".formatted(Name.printable(issuer), e.getMessage()));
     }
-  }
-
-  private static Optional<String> publicId(Repository repository, CiSystem system)
-      throws InterruptedException {
-    try {
-      WebAnswer answer = web().exchange(request(repository.api(system)), MAX_ANSWER);
-      return Optional.of(answer)
-          .filter(one -> one.status() == OK)
-          .map(one -> Json.read("repository", one.body().toByteArray(), JsonNode.class))
-          .map(json -> json.path("id").asText())
-          .filter(SetupBlock::isRepositoryId);
-    } catch (IOException | EvidenceException notShown) {
-      return Optional.empty();
-    }
-  }
-
-  private static WebClient web() {
-    return new WebClient(TIMEOUT, builder -> builder.followRedirects(HttpClient.Redirect.NORMAL));
-  }
-
-  private static HttpRequest request(String url) {
-    return HttpRequest.newBuilder(URI.create(url)).timeout(TIMEOUT).build();
   }
 
   private static AdminException mistake(String message) {

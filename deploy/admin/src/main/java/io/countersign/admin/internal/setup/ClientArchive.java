@@ -2,6 +2,7 @@ package io.countersign.admin.internal.setup;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.client.internal.http.TrustAdvice;
 import io.countersign.client.internal.http.WebClient;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.protocol.internal.text.Causes;
@@ -95,7 +96,7 @@ final class ClientArchive {
       try {
         return call.get(patience.toMillis(), TimeUnit.MILLISECONDS);
       } catch (ExecutionException e) {
-        throw new IOException(Causes.of(Objects.requireNonNullElse(e.getCause(), e)));
+        throw new IOException(TrustAdvice.describe(Objects.requireNonNullElse(e.getCause(), e)));
       } catch (TimeoutException e) {
         if (size() == before) {
           throw new IOException("its host has stopped sending");

@@ -5,16 +5,25 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
 import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Date;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +31,12 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,8 +49,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CiLookupIT {
   private static final String DISCOVERY = "/.well-known/openid-configuration";
   private static final String PROJECT = "/api/v4/projects/acme%2Fapp";
+  private static final String REPOSITORY = "/api/v3/repos/acme/app";
 
   private final Map<String, byte[]> pages = new ConcurrentHashMap<>();
+  private final Map<String, Integer> statuses = new ConcurrentHashMap<>();
   private final List<String> said = new ArrayList<>();
   private final CiLookup lookup = new CiLookup(said::add);
   private final HttpServer mock;
@@ -57,7 +74,9 @@ class CiLookupIT {
 
   private void answer(HttpExchange call) throws IOException {
     byte[] page = pages.get(call.getRequestURI().getRawPath());
-    call.sendResponseHeaders(page == null ? 404 : 200, page == null ? -1 : page.length);
+    call.sendResponseHeaders(
+        statuses.getOrDefault(call.getRequestURI().getRawPath(), page == null ? 404 : 200),
+        page == null ? -1 : page.length);
     if (page != null) {
       call.getResponseBody().write(page);
     }
@@ -95,8 +114,36 @@ class CiLookupIT {
 
   private SetupBlock.Ci find(Optional<String> id, Optional<String> typed)
       throws InterruptedException {
-    return lookup.find(
-        origin + "/acme/app.git", id, Optional.empty(), origin + "/client.zip", () -> typed);
+    return lookup.find(given("/acme/app.git", "", id.orElse(""), ""), question -> typed);
+  }
+
+  /** An empty text stands for an option that is not given. */
+  private CiLookup.Given given(String path, String system, String id, String issuer) {
+    return new CiLookup.Given(
+        origin + path,
+        Optional.of(system).filter(one -> !one.isEmpty()).map(CiLookup::system),
+        Optional.of(id).filter(one -> !one.isEmpty()),
+        Optional.of(issuer).filter(one -> !one.isEmpty()).map(one -> origin + one),
+        origin + "/client.zip");
+  }
+
+  private SetupBlock.Ci find(CiLookup.Given given) throws InterruptedException {
+    return lookup.find(given, question -> Optional.empty());
+  }
+
+  private void serve(String path, int status, Map<String, ?> body) {
+    pages.put(path, Json.write(body));
+    statuses.put(path, status);
+  }
+
+  private void redirect(String path, String to) {
+    mock.createContext(
+        path,
+        call -> {
+          call.getResponseHeaders().set("Location", to);
+          call.sendResponseHeaders(301, -1);
+          call.close();
+        });
   }
 
   private SetupBlock.Ci find() throws InterruptedException {
@@ -117,7 +164,7 @@ class CiLookupIT {
   void findsGitLab() throws Exception {
     serveGitLab();
     assertThat(find()).isEqualTo(expected(SetupBlock.CiSystem.GITLAB, "42", ""));
-    assertThat(said).isEmpty();
+    assertThat(said).singleElement().asString().contains("on gitlab", "--ci-system");
   }
 
   @Test
@@ -125,6 +172,147 @@ class CiLookupIT {
     serveIssuer("/_services/token");
     pages.put("/api/v3/repos/acme/app", Json.write(Map.of("id", 7)));
     assertThat(find()).isEqualTo(expected(SetupBlock.CiSystem.GITHUB, "7", "/_services/token"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/gitlab, acme/app", "/tools/git, acme/app", "/gitlab, acme/team/app"})
+  void findsGitLabBelowAPath(String root, String project) throws Exception {
+    String path = root + "/" + project;
+    serveIssuer(root);
+    assertThat(find(given(path, "", "9", root)).system()).isEqualTo(SetupBlock.CiSystem.GITLAB);
+    serve(root + "/api/v4/projects/" + project.replace("/", "%2F"), 200, Map.of("id", 77));
+    SetupBlock.Ci ci = find(given(path, "", "", ""));
+    assertThat(List.of(ci.system().label(), ci.id(), ci.issuer()))
+        .containsExactly("gitlab", "77", origin + root);
+    said.clear();
+    lookup.check(ci);
+    assertThat(said).isEmpty();
+  }
+
+  @Test
+  void theApiNamesTheSystemOfAnUnusualIssuer() throws Exception {
+    serveIssuer("/own");
+    CiLookup.Given given = given("/acme/app", "", "42", "/own");
+    serve(PROJECT, 200, Map.of("id", 42));
+    assertThat(find(given).system()).isEqualTo(SetupBlock.CiSystem.GITLAB);
+    serve(PROJECT, 404, Map.of("message", "404 Project Not Found"));
+    assertThat(find(given).system()).isEqualTo(SetupBlock.CiSystem.GITLAB);
+    serve(PROJECT, 404, Map.of());
+    serve(REPOSITORY, 401, Map.of("documentation_url", "https://docs.github.com/rest"));
+    assertThat(find(given).system()).isEqualTo(SetupBlock.CiSystem.GITHUB);
+  }
+
+  @Test
+  void theUserNamesASystemThatNothingShows() throws Exception {
+    serveIssuer("/own");
+    CiLookup.Given given = given("/acme/app", "", "42", "/own");
+    assertThatThrownBy(() -> find(given)).hasMessageContaining("give --ci-system");
+    for (SetupBlock.CiSystem system : SetupBlock.CiSystem.values()) {
+      assertThat(find(given("/acme/app", system.label(), "42", "/own")).system()).isEqualTo(system);
+      assertThat(lookup.find(given, question -> Optional.of(system.name())).system())
+          .isEqualTo(system);
+    }
+    serveIssuer("/_services/token/acme");
+    assertThat(find(given("/acme/app", "", "42", "/_services/token/acme")).system())
+        .isEqualTo(SetupBlock.CiSystem.GITHUB);
+  }
+
+  @Test
+  void refusesASystemThatTheApiContradicts() {
+    serveGitLab();
+    assertThatThrownBy(() -> lookup.check(expected(SetupBlock.CiSystem.GITHUB, "42", "")))
+        .hasMessageContainingAll("is on gitlab", "setup.ci.system");
+    serveIssuer("/own");
+    assertThatThrownBy(() -> find(given("/acme/app", "github", "42", "/own")))
+        .hasMessageContainingAll("is on gitlab", "--ci-system");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "403, API rate limit exceeded, reached the API's rate limit",
+    "429, Retry later, reached the API's rate limit",
+    "403, Forbidden, HTTP status 403",
+    "502, Bad gateway, HTTP status 502",
+    "200, Log in, such as a login"
+  })
+  void namesWhyTheApiGivesNoId(int status, String message, String cause) throws Exception {
+    serveIssuer("/_services/token");
+    serve(REPOSITORY, status, Map.of("message", message));
+    assertThatThrownBy(this::find)
+        .hasMessageContainingAll(cause, "--repository-id")
+        .hasMessageNotContaining("does not show");
+    assertThat(find(Optional.of("7"), Optional.empty()).id()).isEqualTo("7");
+    assertThat(said).last().asString().contains("warning", cause);
+  }
+
+  @Test
+  void takesTheIdOfAnotherOwnerOnlyIfItIsGiven() throws Exception {
+    serveIssuer("/_services/token");
+    redirect(REPOSITORY, origin + "/repositories/9");
+    serve("/repositories/9", 200, Map.of("id", 9));
+    assertThatThrownBy(this::find).hasMessageContaining("redirects to");
+    serve("/repositories/9", 200, Map.of("id", 9, "full_name", "stranger/app"));
+    assertThatThrownBy(this::find).hasMessageContaining("redirects to " + origin + "/stranger/app");
+    assertThat(find(Optional.of("9"), Optional.empty()).id()).isEqualTo("9");
+    assertThat(said).last().asString().contains("warning", "stranger/app");
+    serve("/repositories/9", 200, Map.of("id", 9, "full_name", "Acme/renamed"));
+    assertThat(find().id()).isEqualTo("9");
+    assertThat(said).last().asString().contains("warning", "Acme/renamed");
+  }
+
+  @Test
+  void noticesAProjectThatGitLabHasMovedWithoutARedirect() {
+    serveIssuer("");
+    serve(PROJECT, 200, Map.of("id", 9, "path_with_namespace", "stranger/app"));
+    assertThatThrownBy(this::find).hasMessageContaining("stranger/app");
+  }
+
+  @Test
+  void namesAnUnknownCa() throws Exception {
+    HttpsServer server =
+        HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    server.setHttpsConfigurator(new HttpsConfigurator(selfSigned()));
+    server.start();
+    try {
+      String url = "https://localhost:" + server.getAddress().getPort();
+      CiLookup.Given given =
+          new CiLookup.Given(
+              url + "/a/b", Optional.empty(), Optional.empty(), Optional.empty(), "");
+      assertThatThrownBy(() -> find(given))
+          .hasMessageContaining("-importcert")
+          .hasMessageNotContaining("PKIX");
+      assertThatThrownBy(() -> ClientArchive.hash(url, Duration.ofMinutes(1)))
+          .hasMessageContaining("-importcert");
+      assertThat(new RepositoryApi(SetupBlock.CiSystem.GITLAB, url, "a/b").ask().problem())
+          .contains("-importcert");
+    } finally {
+      server.stop(0);
+    }
+  }
+
+  private static SSLContext selfSigned() throws Exception {
+    KeyPair pair = KeyPairGenerator.getInstance("EC").generateKeyPair();
+    X500Name name = new X500Name("CN=localhost");
+    X509Certificate certificate =
+        new JcaX509CertificateConverter()
+            .getCertificate(
+                new JcaX509v3CertificateBuilder(
+                        name,
+                        BigInteger.ONE,
+                        Date.from(Instant.EPOCH),
+                        Date.from(Instant.parse("2999-01-01T00:00:00Z")),
+                        name,
+                        pair.getPublic())
+                    .build(
+                        new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate())));
+    KeyStore store = KeyStore.getInstance("PKCS12");
+    store.load(null, null);
+    store.setKeyEntry("key", pair.getPrivate(), new char[0], new X509Certificate[] {certificate});
+    KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+    keys.init(store, new char[0]);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(keys.getKeyManagers(), null, null);
+    return context;
   }
 
   @Test
@@ -143,7 +331,7 @@ class CiLookupIT {
     assertThatThrownBy(() -> find(Optional.empty(), Optional.of("app")))
         .hasMessageContaining("is a number");
     assertThat(find(Optional.empty(), Optional.of(" 9 ")).id()).isEqualTo("9");
-    assertThat(said).singleElement().asString().contains("check yourself that it is 9");
+    assertThat(said).last().asString().contains("check yourself that it is 9");
   }
 
   @Test
@@ -168,13 +356,7 @@ class CiLookupIT {
 
   @Test
   void aDownloadFollowsARedirect() throws Exception {
-    mock.createContext(
-        "/latest",
-        call -> {
-          call.getResponseHeaders().set("Location", origin + "/client.zip");
-          call.sendResponseHeaders(302, -1);
-          call.close();
-        });
+    redirect("/latest", origin + "/client.zip");
     assertThat(ClientArchive.hash(origin + "/latest", Duration.ofMinutes(1)))
         .isEqualTo(Octets.of(archive).sha256().hex());
   }
@@ -234,9 +416,10 @@ class CiLookupIT {
     "gitlab.com/a/b/c, GITLAB, https://gitlab.com, https://gitlab.com/api/v4/projects/a%2Fb%2Fc"
   })
   void knowsTheHostedSystems(String typed, SetupBlock.CiSystem system, String issuer, String api) {
-    CiLookup.Repository repository = CiLookup.Repository.parse(typed);
-    assertThat(repository.systems()).containsExactly(system);
-    assertThat(repository.issuer(system)).isEqualTo(issuer);
-    assertThat(repository.api(system)).isEqualTo(api);
+    assertThat(CiLookup.Repository.parse(typed).apis())
+        .singleElement()
+        .returns(system, RepositoryApi::system)
+        .returns(issuer, RepositoryApi::issuer)
+        .returns(api, RepositoryApi::url);
   }
 }

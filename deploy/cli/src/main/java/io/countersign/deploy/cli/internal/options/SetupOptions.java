@@ -48,6 +48,12 @@ public final class SetupOptions {
   private Optional<String> id = Optional.empty();
 
   @Option(
+      names = "--ci-system",
+      paramLabel = "github|gitlab",
+      description = "The system of its server (default: the one that answers there).")
+  private Optional<String> system = Optional.empty();
+
+  @Option(
       names = "--oidc-issuer",
       paramLabel = "URL",
       description = "The issuer of its jobs' tokens (default: the usual one of its host).")
@@ -72,7 +78,7 @@ public final class SetupOptions {
   /** Returns true if the recommended ring is chosen, and otherwise refuses its options. */
   public boolean isChosen() {
     if (formats.isEmpty()
-        && Stream.of(publisher, repository, id, issuer, client, unlock.mode())
+        && Stream.of(publisher, repository, id, system, issuer, client, unlock.mode())
             .anyMatch(Optional::isPresent)) {
       throw new CommandFailure(
           ExitCode.LOCAL,
@@ -119,23 +125,27 @@ public final class SetupOptions {
             () ->
                 questions.ask("URL of the repository that builds releases (or Enter for none): "));
     if (address.isEmpty()) {
-      if (id.isPresent() || issuer.isPresent() || client.isPresent()) {
+      if (id.isPresent() || system.isPresent() || issuer.isPresent() || client.isPresent()) {
         throw new CommandFailure(
-            ExitCode.LOCAL, "--repository-id, --oidc-issuer and --client go with --repository");
+            ExitCode.LOCAL,
+            "--repository-id, --ci-system, --oidc-issuer and --client go with --repository");
       }
       return Optional.empty();
     }
     return Optional.of(
         new CiLookup(Console::say)
             .find(
-                address.get(),
-                id,
-                issuer,
-                client
-                    .or(
-                        () ->
-                            questions.ask("URL from which its jobs download the client archive: "))
-                    .orElse(""),
-                () -> questions.ask("That repository is not public. Its numeric id: ")));
+                new CiLookup.Given(
+                    address.get(),
+                    system.map(CiLookup::system),
+                    id,
+                    issuer,
+                    client
+                        .or(
+                            () ->
+                                questions.ask(
+                                    "URL from which its jobs download the client archive: "))
+                        .orElse("")),
+                questions::ask));
   }
 }
