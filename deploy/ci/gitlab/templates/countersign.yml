@@ -80,13 +80,14 @@ spec:
       # Artifacts are unpacked over the checkout, and over .git too. So the commit is hashed again into a new repository.
       committed() { git -C "$scratch/commit" "$@"; }
       offered() { GIT_OBJECT_DIRECTORY="$PWD/.git/objects" committed "$@"; }
-      git init --quiet "$scratch/commit" &&
+      if [ "${#CI_COMMIT_SHA}" -eq 64 ]; then hash=sha256; else hash=sha1; fi
+      git init --quiet "--object-format=$hash" "$scratch/commit" &&
         offered rev-list --objects "$CI_COMMIT_SHA^{tree}" >"$scratch/objects" &&
         echo "$CI_COMMIT_SHA" >>"$scratch/objects" &&
         offered pack-objects --quiet --stdout <"$scratch/objects" | committed index-pack --stdin >/dev/null &&
         GIT_LFS_SKIP_SMUDGE=1 committed read-tree --reset -u "$CI_COMMIT_SHA" &&
         committed ls-files -z ':(attr:!filter)' >"$scratch/tracked" ||
-        fail 'the commit could not be read: use an image with git, and the GIT_STRATEGY clone or fetch'
+        fail 'the commit could not be read: use an image with git 2.29 or later, and the GIT_STRATEGY clone or fetch'
       for path in "$SIGN_LIST" "$SIGN_CONNECTION"; do
         [ -f "$scratch/commit/$path" ] || fail "$path is not in the commit, so an artifact could supply it: commit it" 6
       done

@@ -12,11 +12,14 @@ import java.util.stream.Collectors;
 final class ListText {
   private static final String ALL = "**/*";
 
-  /** The usual files of the formats that are made for one kind of file. */
+  /**
+   * The usual files of the formats that are made for one kind of file. Windows ignores a name's
+   * case. DLLs are left to the team, because some are a vendor's and have its signature.
+   */
   private static final Map<String, String> PATTERNS =
       Map.of(
           "rpm", "**/*.rpm",
-          "authenticode", "**/*.exe",
+          "authenticode", "**/*.[eE][xX][eE]",
           "jar", "**/*.jar",
           "dsse", "**/*.intoto",
           "cosign", "**/*.payload",
@@ -47,7 +50,8 @@ final class ListText {
     FormatGroup group = SetupBlock.group(format);
     String key = Objects.requireNonNull(keys.get(group));
     List<String> settings = new ArrayList<>();
-    settings.add("files = \"" + PATTERNS.getOrDefault(format, ALL) + "\"");
+    String files = "\"" + PATTERNS.getOrDefault(format, ALL) + "\"";
+    settings.add("files = " + (format.equals("authenticode") ? "[ " + files + " ]" : files));
     String others =
         all.stream()
             .filter(PATTERNS::containsKey)
@@ -69,7 +73,8 @@ final class ListText {
       settings.add("result = \"{name}.ssh.sig\"");
     }
     return (format.equals("authenticode")
-            ? "  # Add your DLLs and installers, and a timestamp-url, without which signatures expire with the certificate.\n"
+            ? "  # Add your own DLLs and installers, such as \"**/*.dll\" and \"**/*.msi\", to this rule's 'files' and to each 'except'.\n"
+                + "  # Also add a timestamp-url, without which signatures expire with the certificate.\n"
             : "")
         + "  { "
         + String.join(", ", settings)

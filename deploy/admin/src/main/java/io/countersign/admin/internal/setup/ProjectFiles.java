@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -31,6 +32,7 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
   static final String CONNECTION = "ring.connection";
   static final String LIST = "signing.conf";
   private static final String KEYS = "keys";
+  private static final Pattern AUDIENCE = Pattern.compile("countersign:[0-9a-f]{64}");
 
   static String certificate(String key) {
     return KEYS + "/" + key + ".pem";
@@ -68,7 +70,9 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
       }
     }
     // GitLab's pipeline names the ring, as its tokens' audience.
-    setup.ci().map(Workflows::path).ifPresent(names::add);
+    if (setup.ci().isPresent()) {
+      names.add(workflow(setup.ci().get()));
+    }
     List<String> foreign =
         names.stream().filter(this::has).map(name -> path(name).toString()).toList();
     if (!foreign.isEmpty()) {
@@ -77,6 +81,25 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
           "these files may be of another ring, since %s does not name this one: %s. Move them away, or work in another directory"
               .formatted(path(CONNECTION), String.join(", ", foreign)));
     }
+  }
+
+  /** Returns the path of the file that has the release's jobs. */
+  private String workflow(SetupBlock.Ci ci) throws IOException {
+    return switch (ci.system()) {
+      case GITHUB -> Workflows.GITHUB_FILE;
+      case GITLAB ->
+          has(Workflows.GITLAB_INCLUDED_FILE)
+                  || (has(Workflows.GITLAB_FILE) && !pipelineNamesARing())
+              ? Workflows.GITLAB_INCLUDED_FILE
+              : Workflows.GITLAB_FILE;
+    };
+  }
+
+  /** Returns true if GitLab's pipeline asks a ring. Its comments may be in any encoding. */
+  private boolean pipelineNamesARing() throws IOException {
+    return AUDIENCE
+        .matcher(Files.readString(path(Workflows.GITLAB_FILE), StandardCharsets.ISO_8859_1))
+        .find();
   }
 
   Path path(String name) {
@@ -109,7 +132,8 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
     add(CONNECTION, connection.text());
     add(LIST, ListText.of(setup.formats(), keys));
     if (setup.ci().isPresent()) {
-      for (var file : Workflows.of(setup.ci().get(), ring.genesis()).entrySet()) {
+      SetupBlock.Ci ci = setup.ci().get();
+      for (var file : Workflows.of(ci, workflow(ci), ring.genesis()).entrySet()) {
         add(file.getKey(), file.getValue());
       }
     }
@@ -126,7 +150,8 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
   }
 
   /** Returns the steps between these files and the team's first release. */
-  List<String> leftToDo(ConnectionFile connection, Map<FormatGroup, String> keys) {
+  List<String> leftToDo(ConnectionFile connection, Map<FormatGroup, String> keys)
+      throws IOException {
     List<String> steps = new ArrayList<>();
     String code = keys.get(FormatGroup.CMS);
     if (code != null && !has(certificate(code))) {
@@ -142,7 +167,15 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
     SetupBlock.Ci ci = setup.ci().get();
     steps.add(
         "Put your own steps in place of 'make dist' and 'make publish' in %s."
-            .formatted(path(Workflows.path(ci))));
+            .formatted(path(workflow(ci))));
+    if (ci.system() == SetupBlock.CiSystem.GITLAB) {
+      steps.add(
+          (workflow(ci).equals(Workflows.GITLAB_FILE)
+                      ? "If the project has a %s already, keep it, and save the new one as %s. Then add '- local: %2$s' to the 'include' of yours."
+                      : "Add '- local: %2$s' to the 'include' of your %1$s.")
+                  .formatted(Workflows.GITLAB_FILE, Workflows.GITLAB_INCLUDED_FILE)
+              + " Its 'stages', if any, must have 'deploy', and its 'workflow' must allow tags.");
+    }
     steps.add(
         "Commit these files to %s. If it has a file of the same name, merge the two."
             .formatted(ci.repository()));
@@ -152,14 +185,17 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
                 connection.coordinators().stream()
                     .map(one -> one.api().toString())
                     .collect(Collectors.joining(", "))));
-    steps.add(
+    steps.addAll(
         switch (ci.system()) {
           case GITHUB ->
-              "Give the repository's environment 'release' a required reviewer, so that the second job waits for the approvals."
-                  + (ci.issuer().endsWith("/_services/token")
-                      ? " Enterprise Server also needs older artifact actions: see docs/reference/ci-jobs.md#github."
-                      : "");
-          case GITLAB -> "Protect the release tags, because the ring refuses the jobs of others.";
+              List.of(
+                  "Give the repository's environment 'release' a required reviewer, so that the second job waits for the approvals."
+                      + (ci.issuer().endsWith("/_services/token")
+                          ? " Enterprise Server also needs older artifact actions: see docs/reference/ci-jobs.md#github."
+                          : ""),
+                  "Let a ruleset restrict who creates, updates and deletes tags, because the jobs of every tag can ask.");
+          case GITLAB ->
+              List.of("Protect the release tags, because the ring refuses the jobs of others.");
         });
     steps.add(
         "Push a tag such as v1.0, and give your users the public keys in " + path(KEYS) + ".");

@@ -18,15 +18,19 @@ final class Workflows {
       on:
         push:
           tags: ['v*']
-      permissions: {contents: read, id-token: write}
+      permissions: {}
       env:
         COUNTERSIGN_CLIENT_URL: %1$s
         COUNTERSIGN_CLIENT_SHA256: '%2$s'
       jobs:
         build:
+          if: startsWith(github.ref, 'refs/tags/')
           runs-on: ubuntu-latest
+          permissions: {contents: read, id-token: write}
           steps:
             - uses: %3$s
+              # The build sees the same history and tags as one in an approver's clone.
+              with: {fetch-depth: 0}
             # Your own steps, which leave the files in dist.
             - run: make dist
             - uses: ./.github/actions/countersign
@@ -35,22 +39,29 @@ final class Workflows {
           needs: build
           runs-on: ubuntu-latest
           environment: release
+          # A GitHub release needs contents: write. For GitHub Packages, add packages: write.
+          permissions: {contents: write, id-token: write}
           steps:
             - uses: %3$s
             - uses: ./.github/actions/countersign
               with: {step: collect, require: compared=2}
-            # Your own steps, which publish dist and signed. Keep evidence private, because it names people.
+            # Your own steps, which publish dist and signed. Archive each release's evidence privately, because it names people.
             - run: make publish
+              env: {GH_TOKEN: '${{ github.token }}'}
       """;
 
+  /** Versions before 6.0.2 drop a tag's annotation, which changes {@code git describe}. */
   private static final String CHECKOUT =
-      "actions/checkout@08c6903cd8c0fde910a37f88322edcfb5dd907a8 # v5.0.0";
+      "actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1";
 
+  /**
+   * Another pipeline can include this one. GitLab merges jobs of the same name, and has only one
+   * {@code workflow}, so the jobs have uncommon names and their own rules.
+   */
   private static final String GITLAB =
       """
       # A tag builds the release and asks the ring. Once people have approved, start sign-collect.
-      workflow:
-        rules: [{if: $CI_COMMIT_TAG}]
+      # To add this to a pipeline that you have, see docs/reference/ci-jobs.md#gitlab.
       include:
         - component: $CI_SERVER_FQDN/$CI_PROJECT_PATH/countersign@$CI_COMMIT_SHA
           inputs:
@@ -58,35 +69,47 @@ final class Workflows {
             client-sha256: '%s'
             audience: %s
             require: compared=2
-            needs: [build]
-      build:
+            needs: [release-build]
+      release-build:
+        stage: deploy
+        rules: &release [{if: $CI_COMMIT_TAG}]
+        # The build sees what one in an approver's clone sees: the whole history, and no artifacts of other jobs.
+        variables: {GIT_DEPTH: '0'}
+        dependencies: []
         # Your own steps, which leave the files in dist.
         script: make dist
         artifacts: {paths: [dist]}
-      publish:
+      sign-ask:
+        rules: *release
+      sign-collect:
+        rules: *release
+      release-publish:
         stage: deploy
+        rules: *release
         needs: [sign-collect]
-        # Your own steps, which publish dist and signed. Keep evidence private, because it names people.
+        # Your own steps, which publish dist and signed. Archive each release's evidence privately, because it names people.
         script: make publish
       """;
 
+  static final String GITHUB_FILE = ".github/workflows/signed-release.yml";
+  static final String GITLAB_FILE = ".gitlab-ci.yml";
+
+  /** The place of GitLab's jobs in a project that has a pipeline of its own. */
+  static final String GITLAB_INCLUDED_FILE = ".gitlab/signed-release.yml";
+
   private Workflows() {}
 
-  /** Returns the path of the file that has the team's own steps. */
-  static String path(Ci ci) {
-    return switch (ci.system()) {
-      case GITHUB -> ".github/workflows/signed-release.yml";
-      case GITLAB -> ".gitlab-ci.yml";
-    };
-  }
-
-  /** Returns each file's content, by its path in the repository. */
-  static Map<String, String> of(Ci ci, Octets genesis) throws IOException {
+  /**
+   * Returns each file's content, by its path in the repository.
+   *
+   * @param path of the file that has the team's own steps
+   */
+  static Map<String, String> of(Ci ci, String path, Octets genesis) throws IOException {
     String client = "'" + ci.client().replace("'", "''") + "'";
     return switch (ci.system()) {
       case GITHUB ->
           Map.of(
-              path(ci),
+              path,
               GITHUB.formatted(client, ci.clientSha256(), CHECKOUT),
               ".github/actions/countersign/action.yml",
               shipped("github/action.yml"),
@@ -94,7 +117,7 @@ final class Workflows {
               shipped("github/sign.sh"));
       case GITLAB ->
           Map.of(
-              path(ci),
+              path,
               GITLAB.formatted(client, ci.clientSha256(), JobCredential.audience(genesis)),
               "templates/countersign.yml",
               shipped("gitlab/templates/countersign.yml"));

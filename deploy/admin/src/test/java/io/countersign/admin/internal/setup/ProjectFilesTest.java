@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -91,6 +92,52 @@ class ProjectFilesTest {
   }
 
   @Test
+  void writesGitLabsJobsBesideAProjectsOwnPipeline() throws Exception {
+    byte[] own = "# café\nbuild: {script: make}\n".getBytes(StandardCharsets.ISO_8859_1);
+    Files.write(folder.resolve(".gitlab-ci.yml"), own);
+    ProjectFiles files = files(SetupBlock.CiSystem.GITLAB, "raw");
+    files.requireFreeFor(Optional.empty());
+    write(files);
+    assertThat(folder.resolve(".gitlab-ci.yml")).hasBinaryContent(own);
+    assertThat(folder.resolve(".gitlab/signed-release.yml"))
+        .content()
+        .contains("audience: countersign:" + ring.genesis().hex())
+        .doesNotContain("\nworkflow:", "\nbuild:");
+    assertThatThrownBy(() -> files.requireFreeFor(Optional.empty()))
+        .hasMessageContaining("signed-release.yml")
+        .hasMessageNotContaining(".gitlab-ci.yml");
+  }
+
+  @Test
+  void aRepeatDoesNotWriteGitLabsJobsTwice() throws Exception {
+    ProjectFiles files = files(SetupBlock.CiSystem.GITLAB, "raw");
+    write(files);
+    write(files);
+    assertThat(folder.resolve(".gitlab")).doesNotExist();
+  }
+
+  @Test
+  void theListSignsProgramsInsideWhateverTheCaseOfTheirNames() throws IOException {
+    Path dist = Files.createDirectories(folder.resolve("dist"));
+    for (String name : List.of("SETUP.EXE", "b.Exe", "c.exe", "d.txt")) {
+      Files.writeString(dist.resolve(name), name);
+    }
+    assertThat(ListedFiles.of(list(List.of("authenticode", "openpgp"), dist)).all())
+        .map(item -> item.result().getFileName().toString())
+        .containsExactlyInAnyOrder("SETUP.EXE", "b.Exe", "c.exe", "d.txt.asc");
+  }
+
+  private SigningList list(List<String> formats, Path dist) throws IOException {
+    Map<FormatGroup, String> keys =
+        Stream.of(FormatGroup.values())
+            .collect(Collectors.toMap(group -> group, RecommendedRing::keyName));
+    String text =
+        ListText.of(formats, keys)
+            .replace("from = dist", "from = \"" + dist.toString().replace('\\', '/') + "\"");
+    return SigningList.read(Files.writeString(folder.resolve("signing.conf"), text));
+  }
+
+  @Test
   void refusesACertificateOfUnknownOrigin() throws Exception {
     ProjectFiles files = files(SetupBlock.CiSystem.GITHUB, "jar");
     files.requireFreeFor(Optional.empty());
@@ -113,18 +160,12 @@ class ProjectFilesTest {
         List.of("a.tar", "a.rpm", "a.exe", "a.jar", "a.intoto", "a.payload", "Release")) {
       Files.writeString(dist.resolve(name), name);
     }
-    Map<FormatGroup, String> keys =
-        Stream.of(FormatGroup.values())
-            .collect(Collectors.toMap(group -> group, RecommendedRing::keyName));
-    String text =
-        ListText.of(formats, keys)
-            .replace("from = dist", "from = \"" + dist.toString().replace('\\', '/') + "\"");
-    SigningList list = SigningList.read(Files.writeString(folder.resolve("signing.conf"), text));
+    SigningList list = list(formats, dist);
     assertThat(list.signedPaths()).isTrue();
     assertThat(list.oneEvidenceFile()).isTrue();
     assertThat(list.rules())
         .map(SigningList.Rule::key)
-        .isEqualTo(formats.stream().map(SetupBlock::group).map(keys::get).toList());
+        .isEqualTo(formats.stream().map(SetupBlock::group).map(RecommendedRing::keyName).toList());
     List<ListedFiles.Item> items = ListedFiles.of(list).all();
     assertThat(items).map(ListedFiles.Item::rule).containsAll(list.rules());
     assertThat(items).map(ListedFiles.Item::result).doesNotHaveDuplicates();
