@@ -78,6 +78,8 @@ public record SetupReview(Plan plan, SetupBlock setup) {
             ci -> {
               lines.add("CI");
               lines.add(
+                  "  the workflow and the tokens' claims are those of " + ci.system().label());
+              lines.add(
                   "  tags of %s (id %s) may ask, with tokens of %s"
                       .formatted(ci.repository(), ci.id(), ci.issuer()));
               lines.add(
@@ -154,10 +156,20 @@ public record SetupReview(Plan plan, SetupBlock setup) {
       lines.add(
           "warning: public CAs certify code-signing keys for Windows only in certified hardware, so not this one. Windows trusts its signatures only where your own CA is installed");
     }
-    if (setup.formats().contains("rpm") && !key(FormatGroup.OPENPGP).hasDealer()) {
-      lines.add(
-          "warning: rpm before 4.16, as in RHEL 8, cannot verify Ed25519. If your users have that, repeat 'ring init' with --type rsa --force");
+    if (setup.groups().contains(FormatGroup.OPENPGP)
+        && KeyType.ofBits(key(FormatGroup.OPENPGP).bits()) == KeyType.ED25519) {
+      lines.add(ed25519Warning("repeat 'ring init' with --type rsa --force"));
     }
     return lines;
+  }
+
+  /**
+   * Names the verifiers that reject an Ed25519 OpenPGP key.
+   *
+   * @param cure the step that gives the ring an RSA key instead
+   */
+  public static String ed25519Warning(String cure) {
+    return "warning: the OpenPGP key is Ed25519. Helm 3, Terraform's registry, RHEL 9 in FIPS mode, and rpm before 4.16 (RHEL 8) or, with libgcrypt, before 4.17.1 need RSA. If your users have one of these, "
+        + cure;
   }
 }

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.ceremony;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.setup.SetupReview;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.config.internal.SetupBlock;
@@ -173,6 +174,21 @@ class RecommendedInitIT {
     Plan plan = init("--formats rpm,dsse --import-key /dev/shm/old.key" + PUBLISHED);
     assertThat(keys(plan)).containsExactly("packages 2048", "provenance 256");
     assertThat(plan.key("packages").existing().file()).isEqualTo("/dev/shm/old.key");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "openpgp, true",
+    "openpgp-clear, true",
+    "rpm, true",
+    "openpgp --type rsa, false",
+    "dsse, false"
+  })
+  void theReviewSaysWhoNeedsRsa(String formats, boolean warns) throws Exception {
+    Plan plan = init("--formats " + formats);
+    assertThat(new SetupReview(plan, SetupBlock.in(file).orElseThrow()).lines())
+        .filteredOn(line -> line.contains("Helm 3") && line.contains("--type rsa"))
+        .hasSize(warns ? 1 : 0);
   }
 
   @Test
