@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Follows docs/guides/sign-a-release-from-ci.md and sign-the-indexes.md, with the files that `up --formats` writes.
+# They are added to a project that has a pipeline, and ship releases in a row under locked keys. At the end each release must still verify.
 #
 #   release-from-ci.sh github   act runs the workflow
 #   release-from-ci.sh gitlab   gitlab-ci-local runs the pipeline, and then that of docs/reference/ci-jobs.md
@@ -17,11 +18,13 @@
 system=${1:-}
 [[ $system =~ ^(github|gitlab)$ ]] || fail "name the CI system: github or gitlab"
 guide=$root/deploy/docs/guides/sign-a-release-from-ci.md
+reference=$root/deploy/docs/reference/ci-jobs.md
 indexes_guide=$root/deploy/docs/guides/sign-the-indexes.md
 client=${CLIENT:-$(compgen -G "$root/deploy/target/countersign-client-*.zip")} || fail "there is no client archive: run 'mvn -Pdist -DskipTests package'"
 project=$work/project
+tags=()
 # A shell or a runner that parsed these names would change them.
-tag="v2.4-\$(id)'\"<b>;é"
+odd_tag="v2.4-\$(id)'\"<b>;é"
 odd_file="-a \$(id) 'é' ##[error]&.tar.gz"
 wrong_hash=$(sha256sum <<<other | cut -c1-64)
 
@@ -41,15 +44,34 @@ block() {
 start_issuer() {
   # The clean-up ends each process that names the working directory.
   ln -s "$web/mock-issuer.js" "$work"
-  MOCK_GITHUB=${system#gitlab} MOCK_CLIENT=$client node "$work/mock-issuer.js" "$work/commit" "$tag" >issuer.url 2>issuer.log 3>&- &
+  MOCK_GITHUB=${system#gitlab} MOCK_CLIENT=$client node "$work/mock-issuer.js" "$work/commit" "$work/tag" >issuer.url 2>issuer.log 3>&- &
   eventually test -s issuer.url
   issuer=$(cat issuer.url) client_hash=$(sha256sum <"$client" | cut -c1-64)
   host=${issuer%/_services/token} github_issuer=$issuer gitlab_issuer=$issuer
 }
 
+# The project's own jobs have the usual names, and leave a line in $work/ran.
+write_own_pipeline() {
+  if [ "$system" = github ]; then
+    mkdir -p .github/workflows
+    cat >.github/workflows/ci.yml <<END
+on: push
+jobs:
+  build: {runs-on: ubuntu-latest, steps: [run: echo build >>$work/ran]}
+  publish: {needs: build, runs-on: ubuntu-latest, steps: [run: echo publish >>$work/ran]}
+END
+  else
+    cat >.gitlab-ci.yml <<END
+stages: [compile, deploy]
+build: {stage: compile, script: echo build >>$work/ran}
+publish: {stage: deploy, script: echo publish >>$work/ran}
+END
+  fi
+}
+
 # People approve each round after the command has ended.
 make_ring() {
-  local name round up=(up --one-process --bits 2048 --heartbeat-sources 0 --people 'ada.enrol,ben.enrol,cy.enrol' --formats 'rpm,authenticode,openpgp,jar,dsse'
+  local name round up=(up --one-process --bits 2048 --heartbeat-sources 0 --unlock request --people 'ada.enrol,ben.enrol,cy.enrol' --formats 'rpm,authenticode,openpgp,jar,dsse'
     --publisher 'Example Releases <releases@example.org>' --repository "$host/acme/app" --client "$host/countersign-client.zip")
   echo 'only for this check' | tee pin ben.pin >cy.pin
   for name in ada ben cy; do must cs card new $name --card $name.card --output $name.enrol; done
@@ -64,6 +86,7 @@ make_ring() {
     for name in ben cy; do must cs approve "${ids[@]}" --card $name.card --connection team.connection --yes; done
   done
   says 0 'LEFT TO DO' cs "${up[@]}"
+  says 0 'packages .*unlock request' cs status
   cp keys/trial-root.pem root.pem
   must keytool -importcert -noprompt -alias root -file root.pem -keystore roots.p12 -storepass changeit
   must keytool -importcert -noprompt -alias code -file keys/code.pem -keystore roots.p12 -storepass changeit
@@ -72,8 +95,8 @@ make_ring() {
 
 make_release() {
   local built=$work/built
-  make_rpms "$built" 3
-  echo 'Release 2.4' >release.txt
+  [ -d "$built" ] || make_rpms "$built" 3
+  echo "Release $tag" >release.txt
   tar -czf "$built/app.tar.gz" release.txt
   tar -czf "$built/$odd_file" root.pem
   jar -cf "$built/app.jar" release.txt
@@ -88,6 +111,17 @@ commit() {
   must git -C "$project" commit -m Release
   git -C "$project" rev-parse HEAD >"$work/commit"
 }
+# push_tag TAG: the next jobs are those of a new run, which publishes into a directory of its own.
+push_tag() {
+  tag=$1 tags+=("$1") pipeline=${#tags[@]}
+  published=$work/published/$pipeline
+  mkdir "$published"
+  rm -rf "$project/.gitlab-ci-local" "$work/pipeline.yml" "$work"/artifacts/* rpmdb
+  echo "$tag" >"$work/tag"
+  echo "$pipeline" >"$project/number"
+  make_release
+  commit
+}
 make_project() {
   ring_fingerprint=$(awk -F'"' '/^record-0/ { print $2 }' ring.connection)
   mkdir -p "$project" "$work/published"
@@ -95,25 +129,32 @@ make_project() {
   block "$indexes_guide" indexes.conf >second && mv second indexes.conf
   cp -r signing.conf indexes.conf ring.connection keys "$project"
   if [ "$system" = github ]; then
-    block "$indexes_guide" 'Append to signed-release.yml' >>.github/workflows/signed-release.yml
-    must actionlint .github/workflows/signed-release.yml
     cp -r .github "$project"
   else
-    cp -r .gitlab-ci.yml templates "$project"
+    block "$reference" 'Add to .gitlab-ci.yml' >>.gitlab-ci.yml
+    cp -r .gitlab-ci.yml .gitlab templates "$project"
   fi
   cat >"$project/Makefile" <<END
 dist: ; cp -r $work/built dist
 indexes: ; cd signed && sha256sum *.rpm *.exe *.jar >SHA256SUMS && createrepo_c --quiet .
-publish: ; cp -r signed evidence $work/published
+publish: ; cp -r \$(wildcard dist) signed evidence $work/published/\$(file <number)
 END
   echo .gitlab-ci-local >"$project/.gitignore"
-  must git -C "$project" init
+  must git -C "$project" init "--object-format=$([ "$system" = gitlab ] && echo sha256 || echo sha1)"
   must git -C "$project" config user.name Test
   must git -C "$project" config user.email test@example.org
   must git -C "$project" remote add origin "$host/acme/app.git"
   commit
 }
 
+branch_does_not_ask() {
+  must "${system}_branch"
+  [ "$(xargs <"$work/ran")" = 'build publish' ] || fail "the project's own jobs did not run: $(excerpt said)"
+  lacks said 'make dist\|sign-ask'
+  none 'a branch has asked' open_requests
+}
+
+open_requests() { cs inbox --card ben.card | awk '$2 == "open" { print $1 }'; }
 # take DIRECTORY...: replaces the directories of the same names here.
 take() { rm -rf "${@##*/}" && cp -r "$@" .; }
 # approve_release FILE: both people approve the request that the file links to.
@@ -122,7 +163,7 @@ approve_release() {
   for name in ben cy; do follow Approve "s/countersign approve/at_terminal approve --yes/; s/ben.card/$name.card/"; done
 }
 approve_indexes() {
-  id=$(cs inbox --card ben.card | awk '$2 == "open" { print $1 }')
+  id=$(open_requests)
   for name in ben cy; do must cs approve "$id" --card $name.card --document signed --yes; done
 }
 check_release() {
@@ -137,13 +178,24 @@ check_release() {
 }
 
 on_github() {
+  local workflow=$project/.github/workflows/signed-release.yml
+  push_tag v2.3
+  must github build
+  mv said asked
+  take "$work/artifacts/unsigned/dist"
+  approve_release asked
+  says 0 'Signed and verified' github collect
+
+  block "$indexes_guide" 'Append to signed-release.yml' >>"$workflow"
+  must actionlint "$workflow"
+  push_tag "$odd_tag"
   says 1 'not the pinned one' github build "s/$client_hash/$wrong_hash/"
   absent "$work/artifacts/unsigned"
   # shellcheck disable=SC2016 # The runner evaluates this.
   must github build 's/{step: ask}/{step: ask, note: "${{ github.ref_name }}"}/'
   mv said asked
   says 1 'still pending' github collect 's/step: collect/&, wait: 0/'
-  absent "$work/published/signed"
+  absent "$published/signed"
   take "$work/artifacts/unsigned/dist"
   approve_release asked
   has "$work/page.output" 'pipeline says: "v2.4-[$](id)'
@@ -157,25 +209,27 @@ on_github() {
   approve_indexes
   says 1 '2 people compared' github indexes s/compared=2/compared=3/
   must github indexes
-  take "$work"/published/{signed,evidence}
+  take "$published"/{signed,evidence}
   check_release
 }
 
 on_gitlab() {
-  local artifacts=$project/.gitlab-ci-local/artifacts
-  for job in build sign-ask; do must gitlab $job; done
-  take "$artifacts/sign-ask/dist"
-  jq '.countersign[].external_link.url' "$artifacts/sign-ask/countersign-links.json" >asked
-  approve_release asked
-  for job in sign-collect publish; do must gitlab $job; done
-  take "$work"/published/{signed,evidence}
+  local version artifacts=$project/.gitlab-ci-local/artifacts
+  for version in v2.3 v2.4; do
+    push_tag $version
+    for job in release-build sign-ask; do must gitlab $job; done
+    take "$artifacts/sign-ask/dist"
+    jq '.countersign[].external_link.url' "$artifacts/sign-ask/countersign-links.json" >asked
+    approve_release asked
+    for job in sign-collect release-publish; do must gitlab $job; done
+  done
+  says 0 '^sign-collect .* manual  *false' gitlab_ci_local --list
+  take "$published"/{signed,evidence}
   follow Check
 
-  pipeline=2
-  rm -r "$project/.gitlab-ci-local" "$work/pipeline.yml" rpmdb
-  block "$root/deploy/docs/reference/ci-jobs.md" .gitlab-ci.yml >"$project/.gitlab-ci.yml"
-  commit
-  must gitlab build
+  block "$reference" .gitlab/signed-release.yml >"$project/.gitlab/signed-release.yml"
+  push_tag "$odd_tag"
+  must gitlab release-build
   says 1 'not the pinned one' gitlab sign-ask --input "client-sha256=$wrong_hash"
   must gitlab sign-ask
   says 1 'still pending' gitlab sign-collect --input wait=0s
@@ -185,12 +239,22 @@ on_gitlab() {
   touch "$artifacts/sign-ask/ring.connection"
   says 1 'ring.connection differs from the commit' gitlab sign-collect
   rm "$artifacts/sign-ask/ring.connection"
-  for job in sign-collect indexes indexes-ask; do must gitlab $job; done
+  for job in sign-collect release-indexes indexes-ask; do must gitlab $job; done
   take "$artifacts/indexes-ask/signed"
   approve_indexes
   must gitlab indexes-collect
   take "$artifacts/indexes-collect/signed" "$artifacts/sign-collect/evidence"
   check_release
+}
+
+# Checks what the generated workflow has published.
+all_releases_verify() {
+  local number
+  for number in 1 2; do
+    take "$work/published/$number"/{dist,signed,evidence}
+    says 0 'is whole' cs verify --list signing.conf --ring ring.connection --require compared=2 --require "tag=${tags[number - 1]}"
+    says 14 'is demanded' cs verify --list signing.conf --ring ring.connection --require "tag=${tags[2 - number]}"
+  done
 }
 
 no_token_is_kept() {
@@ -202,7 +266,7 @@ no_token_is_kept() {
 mkdir "$work"/{step,gnupg}
 cd "$work/step"
 export COUNTERSIGN_HOME=$PWD/home COUNTERSIGN_PIN_FILE=$PWD/pin GNUPGHOME=$work/gnupg
-for part in start_issuer make_ring make_release make_project "on_$system" no_token_is_kept; do
+for part in start_issuer write_own_pipeline make_ring make_project branch_does_not_ask "on_$system" all_releases_verify no_token_is_kept; do
   $part
   say "ok: $part, at $SECONDS s"
 done

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# Runs single jobs of the repository $project, for $tag, with act or gitlab-ci-local. Each job gets a new workspace and none of this shell's variables.
+# Runs single jobs of the repository $project, for $tag and in the run $pipeline, with act or gitlab-ci-local. Each job gets a new workspace and none of this shell's variables.
 # A job's output is also appended to $work/jobs.log.
 runners=$root/target/runners/bin
 ci=$root/deploy/acceptance/ci
@@ -19,22 +19,32 @@ on_runner() (
 # stand_in ACTION: maps the commit that the Action pins to the directory that stands in for it.
 stand_in() { echo "$(grep -oE "actions/$1@[0-9a-f]{40}" "$project/.github/actions/countersign/action.yml")=$ci/$1"; }
 
-# github JOB [SED_SCRIPT]: the script edits the workflow for this run. 'needs' is dropped, because act would repeat the earlier jobs.
-github() {
-  sed -e '/^ *needs:/d' -e "${2:-}" "$project/.github/workflows/signed-release.yml" >"$work/release.yml"
-  jq -n --arg ref "refs/tags/$tag" '{$ref}' >"$work/event.json"
-  on_runner ACT_DISABLE_VERSION_CHECK=1 "$runners/act" push --job "$1" --workflows "$work/release.yml" --eventpath "$work/event.json" \
+# act_push REF [OPTION...]
+act_push() {
+  jq -n --arg ref "$1" '{$ref}' >"$work/event.json"
+  on_runner ACT_DISABLE_VERSION_CHECK=1 "$runners/act" push "${@:2}" --eventpath "$work/event.json" \
     --platform ubuntu-latest=-self-hosted --action-offline-mode --no-cache-server --container-daemon-socket - --secret GITHUB_TOKEN=unused-secret \
     --local-repository "$(stand_in upload-artifact)" --local-repository "$(stand_in download-artifact)" \
     --env "ARTIFACTS=$work/artifacts" --env GITHUB_REPOSITORY=acme/app \
-    --env "ACTIONS_ID_TOKEN_REQUEST_URL=$github_issuer/token?v=1" --env ACTIONS_ID_TOKEN_REQUEST_TOKEN=mock
+    --env "ACTIONS_ID_TOKEN_REQUEST_URL=$github_issuer/token?run=${pipeline:-1}" --env ACTIONS_ID_TOKEN_REQUEST_TOKEN=mock
+}
+
+# github JOB [SED_SCRIPT]: the script edits the workflow for this run. 'needs' is dropped, because act would repeat the earlier jobs.
+github() {
+  sed -e '/^ *needs:/d' -e "${2:-}" "$project/.github/workflows/signed-release.yml" >"$work/release.yml"
+  act_push "refs/tags/$tag" --job "$1" --workflows "$work/release.yml"
 }
 
 gitlab_ci_local() {
+  local tagged=()
   # It expands variables in values, where '$$' stands for '$'.
-  on_runner "$runners/node" "$ci/node_modules/.bin/gitlab-ci-local" "$@" --force-shell-executor --shell-isolation --no-artifacts-to-source --no-color \
-    --variable "CI_COMMIT_TAG=${tag//$/\$\$}"
+  [ -z "$tag" ] || tagged=(--variable "CI_COMMIT_TAG=${tag//$/\$\$}")
+  on_runner "$runners/node" "$ci/node_modules/.bin/gitlab-ci-local" "$@" --force-shell-executor --shell-isolation --no-artifacts-to-source --no-color "${tagged[@]}"
 }
+
+# github_branch, gitlab_branch: run all that a push to a branch starts.
+github_branch() { act_push refs/heads/main; }
+gitlab_branch() { tag='' gitlab_ci_local; }
 
 # gitlab JOB [OPTION...]: gitlab-ci-local ignores id_tokens, so this issues the token that the pipeline declares.
 # Only the preview checks GitLab's schema, which is slow.

@@ -1,5 +1,5 @@
 // An OpenID Connect issuer on loopback, with the token call of GitHub Actions, for a job of acme/app at the given commit and tag. It prints its URL.
-// MOCK_PORT and MOCK_KEY, a private key in PEM, let it start again as the same issuer. A commit that starts with '/' names a file that holds it.
+// MOCK_PORT and MOCK_KEY, a private key in PEM, let it start again as the same issuer. A commit or tag that starts with '/' names a file that holds it.
 // It also answers for the repository's id, and serves the file MOCK_CLIENT. With MOCK_GITHUB, its issuer has the path of GitHub Enterprise Server.
 import { Buffer } from 'node:buffer';
 import { createPublicKey, generateKeyPairSync, sign } from 'node:crypto';
@@ -9,20 +9,22 @@ import { argv, env } from 'node:process';
 
 const newKey = () => generateKeyPairSync('rsa', { modulusLength: 2048 });
 let key = env.MOCK_KEY ? { privateKey: env.MOCK_KEY, publicKey: createPublicKey(env.MOCK_KEY) } : newKey();
-const [sha, tag] = argv.slice(2);
-const ref = tag ? `refs/tags/${tag}` : 'refs/heads/main';
-const jobs = {
-  github: { sub: `repo:acme/app:ref:${ref}`, repository: 'acme/app', repository_id: '123456', ref, ref_protected: 'true', sha, run_id: '1', event_name: 'push' },
-  gitlab: { sub: `project_path:acme/app:ref_type:tag:ref:${tag}`, project_path: 'acme/app', project_id: '123456', ref: tag, ref_type: 'tag', ref_path: ref, ref_protected: 'true', sha },
-};
+const current = (value) => (value?.startsWith('/') ? readFileSync(value, 'utf8').trim() : value);
 const encode = (part) => Buffer.from(JSON.stringify(part)).toString('base64url');
 const base = env.MOCK_GITHUB ? '/_services/token' : '';
 let issuer;
 
+function job(query) {
+  const [sha, tag] = argv.slice(2).map(current);
+  const ref = tag ? `refs/tags/${tag}` : 'refs/heads/main';
+  return query.has('pipeline')
+    ? { sub: `project_path:acme/app:ref_type:tag:ref:${tag}`, project_path: 'acme/app', project_id: '123456', ref: tag, ref_type: 'tag', ref_path: ref, ref_protected: 'true', sha, pipeline_id: query.get('pipeline') }
+    : { sub: `repo:acme/app:ref:${ref}`, repository: 'acme/app', repository_id: '123456', ref, ref_protected: 'true', sha, run_id: query.get('run') ?? '1', event_name: 'push' };
+}
+
 function token(query) {
   const iat = Math.floor(Date.now() / 1000);
-  const job = query.has('pipeline') ? { ...jobs.gitlab, pipeline_id: query.get('pipeline') } : jobs.github;
-  const text = [{ alg: 'RS256', kid: 'mock' }, { iss: issuer, aud: query.get('audience'), iat, exp: iat + 300, ...job, sha: sha?.startsWith('/') ? readFileSync(sha, 'utf8').trim() : sha }].map(encode).join('.');
+  const text = [{ alg: 'RS256', kid: 'mock' }, { iss: issuer, aud: query.get('audience'), iat, exp: iat + 300, ...job(query) }].map(encode).join('.');
   return `${text}.${sign('sha256', Buffer.from(text), key.privateKey).toString('base64url')}`;
 }
 
