@@ -84,7 +84,7 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
   }
 
   /** Returns the path of the file that has the release's jobs. */
-  private String workflow(SetupBlock.Ci ci) throws IOException {
+  String workflow(SetupBlock.Ci ci) throws IOException {
     return switch (ci.system()) {
       case GITHUB -> Workflows.GITHUB_FILE;
       case GITLAB ->
@@ -161,7 +161,6 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
     }
     steps.add("Check that the patterns in " + path(LIST) + " fit your files.");
     if (setup.ci().isEmpty()) {
-      steps.add("Put the files into dist, and ask: countersign sign --list " + LIST);
       return steps;
     }
     SetupBlock.Ci ci = setup.ci().get();
