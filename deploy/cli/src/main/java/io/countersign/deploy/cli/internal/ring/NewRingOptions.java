@@ -1,16 +1,21 @@
 package io.countersign.deploy.cli.internal.ring;
 
 import io.countersign.admin.internal.ring.RingCreation;
+import io.countersign.admin.internal.setup.SetupReview;
 import io.countersign.coordinator.internal.assessment.RecommendedRing;
+import io.countersign.deploy.ceremony.internal.ReleaseKeys;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RecordVersionOption;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.SetupOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Stages;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.protocol.evidence.HeartbeatPolicy;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.thresholdrsa.Threshold;
 import java.time.Duration;
 import java.util.Optional;
@@ -114,10 +119,10 @@ public final class NewRingOptions {
   }
 
   /**
-   * Returns the creation of the recommended ring.
+   * Returns the creation of the recommended ring, and warns if some verifiers would reject its key.
    *
-   * @param parsed tells whether the devices were chosen. By default they are as many as at three
-   *     sites
+   * @param parsed has the keys' type, and tells whether the devices were chosen. By default they
+   *     are as many as at three sites
    */
   RingCreation recommended(
       RingOptions options,
@@ -132,6 +137,16 @@ public final class NewRingOptions {
     if (!parsed.hasMatchedOption("--threshold")) {
       threshold = devices / 2 + 1;
     }
+    Optional<KeyType> type =
+        parsed.matchedOptionValue("--type", Optional.<String>empty()).map(KeyType::parse);
+    ReleaseKeys releaseKeys = setup.keys(type, bits);
+    // An imported key serves the first group, and its users can verify it already.
+    int firstNew = parsed.hasMatchedOption("--import-key") ? 1 : 0;
+    if (!options.folder().exists()
+        && releaseKeys.groups().indexOf(FormatGroup.OPENPGP) >= firstNew
+        && !type.equals(Optional.of(KeyType.RSA))) {
+      Console.say(SetupReview.ed25519Warning("make the ring with --type rsa"));
+    }
     return new RingCreation(
         options.parties(),
         () -> plan(options.ring()),
@@ -140,7 +155,7 @@ public final class NewRingOptions {
         /* noDealer= */ true,
         Optional.of(RecommendedRing.VERSION),
         people.settings(),
-        Optional.of(setup.keys(Optional.empty(), bits)),
+        Optional.of(releaseKeys),
         stages::begin,
         stages::detail);
   }
