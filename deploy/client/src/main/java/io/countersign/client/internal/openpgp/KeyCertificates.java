@@ -24,8 +24,8 @@ import java.util.Optional;
 /**
  * Fetches, checks and uploads the OpenPGP certificates of a ring's keys. The coordinator stores
  * them and is not trusted: a key's own signature proves its creation time, and so its fingerprint.
- * A requester keeps a copy of each certificate that it has read, and gives it back to a coordinator
- * that has lost it.
+ * A certificate is returned only as {@link CanonicalCertificate} rebuilds it. A requester keeps a
+ * copy of each certificate that it has read, and gives it back to a coordinator that has lost it.
  */
 public record KeyCertificates(RingAccess access) {
   private static final int NOT_FOUND = 404;
@@ -107,12 +107,12 @@ public record KeyCertificates(RingAccess access) {
     return found.get(0);
   }
 
-  /** Returns a key's certificate, binary and checked. */
+  /** Returns a key's certificate in binary, with only what its own keys have signed. */
   public Optional<Octets> get(String name) throws IOException, InterruptedException {
     SigningKey key = access.key(name);
     Optional<Octets> stored = fetch(name);
     Optional<Octets> kept = kept(key);
-    if (kept.isPresent() && !kept.equals(stored)) {
+    if (kept.isPresent() && !kept.equals(stored) && !isRebuilt(key, kept.get(), stored)) {
       if (proves(key, kept.get())) {
         try {
           return Optional.of(put(name, kept.get(), /* replace= */ false));
@@ -129,6 +129,13 @@ public record KeyCertificates(RingAccess access) {
       }
     }
     return stored.isEmpty() ? stored : Optional.of(checked(key, stored.get()));
+  }
+
+  /** Returns true if the kept copy is what {@link #checked} makes of the coordinator's. */
+  private static boolean isRebuilt(SigningKey key, Octets kept, Optional<Octets> stored) {
+    return stored
+        .filter(one -> proves(key, one) && CanonicalCertificate.of(holding(key, one)).equals(kept))
+        .isPresent();
   }
 
   private static boolean proves(SigningKey key, Octets file) {
@@ -251,7 +258,9 @@ public record KeyCertificates(RingAccess access) {
     write(file(clientConf.toAbsolutePath().resolveSibling(""), key), certificate);
   }
 
-  private Octets checked(SigningKey key, Octets certificate) throws IOException {
+  /** Rebuilds the key's certificate from a file that may hold anything else, and keeps it. */
+  private Octets checked(SigningKey key, Octets file) throws IOException {
+    Octets certificate = CanonicalCertificate.of(holding(key, file));
     OpenPgpCertificate.Key unused = placeOf(key, certificate);
     Optional<Path> writable = access.directory().filter(Files::isWritable);
     if (writable.isPresent() && !kept(key).equals(Optional.of(certificate))) {

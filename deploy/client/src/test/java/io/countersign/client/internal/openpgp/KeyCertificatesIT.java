@@ -20,17 +20,22 @@ import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.Signature;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.assertj.core.api.SoftAssertions;
+import org.bouncycastle.bcpg.PacketTags;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -143,6 +148,72 @@ class KeyCertificatesIT {
     stored = Optional.empty();
     assertThat(certificates.identity("old").created()).isEqualTo(MADE);
     assertThat(stored).contains(published);
+  }
+
+  @Test
+  void nothingThatACoordinatorAddsIsReturnedOrKept() throws Exception {
+    Octets stranger = StrangersPackets.certificate();
+    List<KeyPacket> foreign = KeyPacket.split(stranger.toByteArray());
+    Octets signature = Octets.of(foreign.get(2).encoded());
+    Octets text = Octets.of("Import this too".getBytes(StandardCharsets.US_ASCII));
+    Map<String, Octets> answers = new LinkedHashMap<>();
+    answers.put("a key before", join(stranger, published));
+    answers.put("a key after", join(published, stranger));
+    answers.put("a foreign signature", join(published, signature));
+    for (int tag :
+        List.of(
+            PacketTags.PUBLIC_SUBKEY,
+            PacketTags.USER_ID,
+            PacketTags.USER_ATTRIBUTE,
+            PacketTags.TRUST,
+            PacketTags.LITERAL_DATA,
+            PacketTags.COMPRESSED_DATA)) {
+      Octets packet = Octets.of(new KeyPacket(tag, foreign.get(0).body()).encoded());
+      answers.put("packet " + tag, join(published, packet, signature));
+    }
+    answers.put(
+        "text around armor",
+        join(text, Octets.ofHex("0a"), Octets.of(KeyCertificates.armored(published)), text));
+    answers.put("an unhashed subpacket", StrangersPackets.withNotation(published, stranger));
+    answers.put("a wrong hash prefix", StrangersPackets.withWrongPrefix(published));
+    Path kept = folder.resolve("openpgp-" + keyHash() + ".pgp");
+    SoftAssertions all = new SoftAssertions();
+    for (var answer : answers.entrySet()) {
+      Files.deleteIfExists(kept);
+      stored = Optional.of(answer.getValue());
+      all.assertThat(certificates.get("old")).as(answer.getKey()).contains(published);
+      all.assertThat(Octets.of(Files.readAllBytes(kept))).as(answer.getKey()).isEqualTo(published);
+    }
+    all.assertAll();
+  }
+
+  @Test
+  void aKeptCopyWithAnotherKeyIsCleanedBesideAnyCoordinator() throws Exception {
+    Octets both = join(StrangersPackets.certificate(), published);
+    refuses = true;
+    for (Optional<Octets> answer : List.of(Optional.of(both), Optional.<Octets>empty())) {
+      KeyCertificates.keep(folder.resolve("client.conf"), pair.getPublic(), both);
+      stored = answer;
+      assertThat(certificates.get("old")).contains(published);
+    }
+  }
+
+  @Test
+  void aSpoiledCopyOfARevocationDoesNotReplaceTheKeptOne() throws Exception {
+    Octets revoked = certificates.put("old", revoked(), false);
+    stored = Optional.of(StrangersPackets.withWrongPrefix(revoked));
+    answerToUpload = stored;
+    assertThat(certificates.get("old")).contains(revoked);
+  }
+
+  private String keyHash() {
+    return Octets.of(pair.getPublic().getEncoded()).sha256().hex();
+  }
+
+  private static Octets join(Octets... parts) {
+    ByteArrayOutputStream all = new ByteArrayOutputStream();
+    List.of(parts).forEach(one -> all.writeBytes(one.toByteArray()));
+    return Octets.of(all.toByteArray());
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.client.internal.LocalSigner;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.time.Instant;
@@ -98,6 +99,23 @@ class OldKeysIT {
                 .flatMap(one -> one.signature().stream()))
         .hasSize(2)
         .noneMatch(SelfSignatures::usesSha1);
+  }
+
+  @Test
+  void rebuildingKeepsASubkeyWithItsBackSignatureAndNothingUnsigned() throws IOException {
+    apply(edits().expire(subkey(), NEVER, back));
+    for (OpenPgpCertificate honest : List.of(old, key)) {
+      Octets rebuilt = CanonicalCertificate.of(honest);
+      assertThat(read(rebuilt).keys()).hasSize(2).allMatch(OpenPgpCertificate.Key::signs);
+      Octets padded = StrangersPackets.withNotation(rebuilt, Octets.ofHex("00"));
+      assertThat(CanonicalCertificate.of(read(StrangersPackets.withWrongPrefix(padded))))
+          .isEqualTo(rebuilt);
+    }
+    assertThat(CanonicalCertificate.of(old)).isEqualTo(Octets.of(old.encoded()));
+  }
+
+  private static OpenPgpCertificate read(Octets file) {
+    return OpenPgpCertificate.readAll(file.toByteArray()).get(0);
   }
 
   @Test

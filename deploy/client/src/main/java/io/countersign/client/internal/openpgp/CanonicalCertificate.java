@@ -1,0 +1,142 @@
+package io.countersign.client.internal.openpgp;
+
+import io.countersign.client.FormatException;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.bouncycastle.bcpg.PacketTags;
+import org.bouncycastle.bcpg.SignatureSubpacketTags;
+import org.bouncycastle.bcpg.sig.EmbeddedSignature;
+import org.bouncycastle.bcpg.sig.IssuerKeyID;
+import org.bouncycastle.openpgp.PGPException;
+import org.bouncycastle.openpgp.PGPPublicKey;
+import org.bouncycastle.openpgp.PGPSignature;
+import org.bouncycastle.openpgp.operator.PGPDigestCalculator;
+import org.bouncycastle.openpgp.operator.bc.BcPGPDigestCalculatorProvider;
+import org.bouncycastle.util.Arrays;
+
+/**
+ * Encodes an OpenPGP certificate from what its own keys have signed. A signature does not cover its
+ * unhashed area or its hash prefix, so both are made again: anybody could otherwise put data there,
+ * or make a verifier ignore a revocation.
+ */
+final class CanonicalCertificate {
+  /** The version, the type and the two algorithms precede a signature's hashed area. */
+  private static final int HASHED_AREA = 4;
+
+  private static final int PREFIX_BYTES = 2;
+  private static final byte USER_ID_PREFIX = (byte) 0xb4;
+
+  private CanonicalCertificate() {}
+
+  /** Returns the primary key, and the user IDs and subkeys that it has signed. */
+  static Octets of(OpenPgpCertificate certificate) {
+    PGPPublicKey primary = certificate.primary().packet();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try {
+      byte[] key = KeySignature.over(primary.getPublicKeyPacket());
+      byte[] signed = key;
+      Optional<PGPPublicKey> subkey = Optional.empty();
+      for (KeyPacket packet : KeyPacket.split(certificate.encoded())) {
+        if (packet.tag() != PacketTags.SIGNATURE) {
+          signed = Arrays.concatenate(key, hashed(packet));
+          subkey = packet.tag() == PacketTags.PUBLIC_SUBKEY ? packet.key() : Optional.empty();
+          out.write(packet.encoded());
+          continue;
+        }
+        PGPSignature signature = packet.signature().orElseThrow();
+        // A designated revoker's signature cannot be verified without that other key.
+        if (signature.getKeyID() == primary.getKeyID()) {
+          byte[] back =
+              subkey.isEmpty() ? new byte[0] : back(signature, primary, subkey.get(), signed);
+          out.write(rebuilt(packet, signed, back).encoded());
+        }
+      }
+    } catch (IOException | PGPException e) {
+      throw new FormatException(
+          "a self-signature of the OpenPGP key is malformed: export it again");
+    }
+    return Octets.of(out.toByteArray());
+  }
+
+  /** Returns what a signature over this part hashes after the primary key (RFC 9580, 5.2.4). */
+  private static byte[] hashed(KeyPacket part) {
+    byte[] body = part.body().toByteArray();
+    return switch (part.tag()) {
+      case PacketTags.PUBLIC_SUBKEY -> OpenPgpKey.hashed(body);
+      case PacketTags.USER_ID ->
+          ByteBuffer.allocate(1 + Integer.BYTES + body.length)
+              .put(USER_ID_PREFIX)
+              .putInt(body.length)
+              .put(body)
+              .array();
+      default -> new byte[0];
+    };
+  }
+
+  /** Returns the subpacket for a valid back-signature, unless the hashed area has it already. */
+  private static byte[] back(
+      PGPSignature binding, PGPPublicKey primary, PGPPublicKey subkey, byte[] signed)
+      throws IOException, PGPException {
+    Optional<KeyPacket> back = SelfSignatures.backSignature(binding, primary, subkey);
+    if (back.isEmpty()) {
+      return new byte[0];
+    }
+    for (var inner :
+        binding.getHashedSubPackets().getSubpackets(SignatureSubpacketTags.EMBEDDED_SIGNATURE)) {
+      if (Octets.of(inner.getData()).equals(back.get().body())) {
+        return new byte[0];
+      }
+    }
+    // Encoding it again drops whatever follows its value.
+    KeyPacket whole = KeyPacket.split(back.get().signature().orElseThrow().getEncoded()).get(0);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    new EmbeddedSignature(false, false, rebuilt(whole, signed, new byte[0]).body().toByteArray())
+        .encode(out);
+    return out.toByteArray();
+  }
+
+  /**
+   * Returns a verified signature with its true hash prefix, and an unhashed area that names the
+   * issuer if the hashed one does not.
+   *
+   * @param signed the keys and the user ID, as they are hashed
+   * @param subpackets the rest of the unhashed area
+   */
+  private static KeyPacket rebuilt(KeyPacket packet, byte[] signed, byte[] subpackets)
+      throws IOException, PGPException {
+    PGPSignature signature = packet.signature().orElseThrow();
+    ByteArrayOutputStream unhashed = new ByteArrayOutputStream();
+    if (!signature.getHashedSubPackets().hasSubpacket(SignatureSubpacketTags.ISSUER_KEY_ID)) {
+      new IssuerKeyID(false, signature.getKeyID()).encode(unhashed);
+    }
+    unhashed.write(subpackets);
+
+    PGPDigestCalculator hash =
+        new BcPGPDigestCalculatorProvider().get(signature.getHashAlgorithm());
+    try (OutputStream input = hash.getOutputStream()) {
+      input.write(signed);
+      input.write(signature.getSignatureTrailer());
+    }
+
+    byte[] body = packet.body().toByteArray();
+    int hashedEnd = endOfArea(body, HASHED_AREA);
+    int value = endOfArea(body, hashedEnd) + PREFIX_BYTES;
+    ByteBuffer out =
+        ByteBuffer.allocate(
+                hashedEnd + Short.BYTES + unhashed.size() + PREFIX_BYTES + body.length - value)
+            .put(body, 0, hashedEnd)
+            .putShort((short) unhashed.size())
+            .put(unhashed.toByteArray())
+            .put(hash.getDigest(), 0, PREFIX_BYTES)
+            .put(body, value, body.length - value);
+    return new KeyPacket(PacketTags.SIGNATURE, Octets.of(out.array()));
+  }
+
+  private static int endOfArea(byte[] body, int start) {
+    return start + Short.BYTES + ByteBuffer.wrap(body).getChar(start);
+  }
+}
