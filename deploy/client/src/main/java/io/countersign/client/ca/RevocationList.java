@@ -1,5 +1,6 @@
 package io.countersign.client.ca;
 
+import io.countersign.client.ca.internal.Signatures;
 import io.countersign.protocol.internal.x509.TbsCrl;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayOutputStream;
@@ -61,7 +62,7 @@ public final class RevocationList {
   /** Returns empty unless the bytes are a CRL that the key signed. */
   static Optional<RevocationList> verified(CaKey key, byte[] der) {
     try {
-      return key.signed(der) ? Optional.of(new RevocationList(Octets.of(der))) : Optional.empty();
+      return Signatures.rebuilt(key.publicKey(), der).map(RevocationList::new);
     } catch (RuntimeException e) {
       // The key signed something else. Bouncy Castle reports that with many unchecked types.
       return Optional.empty();

@@ -8,7 +8,6 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.inventory.CertificateFacts;
 import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CertificateType;
-import io.countersign.protocol.internal.inventory.FinishedSshCertificate;
 import io.countersign.protocol.internal.x509.CertificateParser;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.math.BigInteger;
@@ -272,12 +271,11 @@ public final class Inventory {
   private Found verified(JsonNode entry, CertificateType type) {
     try {
       byte[] bytes = Base64.getDecoder().decode(entry.path("certificate").asText());
-      Octets encoded = Octets.of(bytes);
-      if (type == CertificateType.SSH
-          ? !FinishedSshCertificate.read(encoded).isBy(publicKey)
-          : !Signatures.isSignedBy(publicKey, bytes)) {
-        throw invalid(key, "a certificate");
-      }
+      Optional<Octets> rebuilt =
+          type == CertificateType.SSH
+              ? Signatures.rebuiltSsh(publicKey, Octets.of(bytes))
+              : Signatures.rebuilt(publicKey, bytes);
+      Octets encoded = rebuilt.orElseThrow(() -> invalid(key, "a certificate"));
       return new Found(type.facts(encoded), encoded);
     } catch (IllegalArgumentException e) {
       throw invalid(key, "a malformed certificate");
