@@ -88,7 +88,7 @@ test('an ended request shows its evidence, but not that of another, nor an alter
   ring.report.evidence.request = sha256('another');
   await visit(`timeline/${asked.id}`);
   await sees('the evidence of another request');
-  assert.equal(await page.getByText('Download the signature').count(), 0);
+  assert.equal(await page.getByText(/Download the (signature|evidence)/).count(), 0);
   asked.request = altered(asked.request, { note: 'harmless' });
   await visit(`timeline/${asked.id}`);
   await sees('This request failed a check');

@@ -130,11 +130,12 @@ function evidenceCard({ session, signal }, id, name) {
     const { evidence } = await overview(session, `/history/${id}/evidence`);
     /** @type {import('./evidence.js').Report | Error} */
     const report = await session.post('/api/evidence', { evidence, withSignature: true }).catch((error) => error);
-    const signature = !(report instanceof Error) && report.good && report.evidence.request === id && report.signature;
+    const verified = !(report instanceof Error) && report.good && report.evidence.request === id && report;
+    const signature = verified && verified.signature;
     return [
       h('div', { class: 'row' },
         signature && download(signature.whole ? 'Download the signature' : 'Download the raw signature', fromBase64(signature.content), name + signature.extension),
-        download('Download the evidence', evidence, `${id}.evidence`)),
+        verified ? download('Download the evidence', evidence, `${id}.evidence`) : download('Download the unverified file', evidence, `${id}.unverified`)),
       signature && !signature.whole && h('p', { class: 'muted small' },
         'The raw signature is of the signed bytes alone. The requester gets the finished file by repeating their command, or on their request’s page.'),
       verdict(report, id),
