@@ -36,7 +36,9 @@ test('without a right, a person searches and pages, and can ask for nothing', as
   await visit('certificates');
   await sees('you must be linked');
   assert.equal(await page.locator('main').getByText(/Request a certificate|Revoke the selected/).or(page.getByRole('checkbox')).count(), 0);
+  ring.ca.warnings = ['warning: only the coordinator vouches for <b>this</b>'];
   assert.match(await downloaded('Download the root'), /^root/);
+  await sees('Only the coordinator vouches for <b>this</b>');
 
   await page.getByLabel('Authority').selectOption('release (OpenSSH)');
   await page.getByLabel('Key id').fill('a&b=/%');

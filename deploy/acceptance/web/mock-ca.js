@@ -2,6 +2,7 @@
 export class MockCa {
   rows = [];
   notes = [];
+  warnings = [];
   pageSize = 100;
   /** The last body of each route. */
   asked = {};
@@ -15,7 +16,7 @@ export class MockCa {
 
   answer(route, body) {
     this.asked[route] = body;
-    if (route === 'ca-file') return { name: `${body.part}.pem`, text: `${body.part} ${body.serial}` };
+    if (route === 'ca-file') return { name: `${body.part}.pem`, text: `${body.part} ${body.serial}`, warnings: this.warnings };
     if (route === 'certificates') {
       const end = Number(body.after) + this.pageSize;
       const certificates = this.rows.slice(Number(body.after), end).filter(({ names }) => names.join().includes(body.namePart ?? ''));

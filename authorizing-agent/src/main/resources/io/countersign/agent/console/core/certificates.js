@@ -92,8 +92,11 @@ export async function submitDraft(session, { requester, key, note }, { name, pur
   return send(session, terms, content, signal);
 }
 
-/** @param {Session} session @param {Authority} authority @param {string} part @param {string} [serial] */
+/**
+ * @param {Session} session @param {Authority} authority @param {string} part @param {string} [serial]
+ * @returns {Promise<{file: File, warnings: string[]}>} with a warning if no key of the ring has signed a root or chain
+ */
 export async function caFile(session, authority, part, serial) {
-  const { name, text } = await session.post('/api/ca-file', { ...authority, part, serial });
-  return new File([text], name, { type: 'application/octet-stream' });
+  const { name, text, warnings = [] } = await session.post('/api/ca-file', { ...authority, part, serial });
+  return { file: new File([text], name, { type: 'application/octet-stream' }), warnings };
 }

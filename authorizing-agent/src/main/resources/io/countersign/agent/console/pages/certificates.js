@@ -6,7 +6,7 @@ import { LAST_SECOND } from '../core/request.js';
 import { listOwn } from '../core/requesting.js';
 import { dateTime, h, safeText, time } from '../ui/dom.js';
 import { badge, button, card, empty, errorNotice, field, form, pageHead, save, table } from '../ui/parts.js';
-import { REASONS, askToRevoke } from './certifying.js';
+import { REASONS, askToRevoke, caDownloads } from './certifying.js';
 import { exportButtons } from './export.js';
 import { polled } from './live.js';
 import { stateBadge } from './progress.js';
@@ -34,7 +34,8 @@ export async function certificatesPage(visit) {
     return h('div', { class: 'stack' }, pageHead('Certificates'),
       card(null, all.length ? empty('The ring has no such authority', h('a', { href: '#/certificates' }, 'Choose one')) : empty('No key is a certification authority')));
   }
-  const download = (/** @type {string} */ label, /** @type {string} */ part) => button(label, async () => save(await caFile(session, authority, part), signal));
+  const files = caDownloads(visit, authority);
+  const download = (/** @type {string} */ label, /** @type {string} */ part) => button(label, files.download(part));
   const issuers = authority.type === 'x509' ? requestersFor(session, authority.key, 'x509') : [];
   const requesters = [...new Set([...issuers, ...requestersFor(session, authority.key, 'crl')])];
   const { before, name, match, ...conditions } = typed;
@@ -52,7 +53,7 @@ export async function certificatesPage(visit) {
     pageHead('Certificates', 'All that a CA key has issued.',
       authority.type === 'ssh' ? download('Download the CA’s public key', 'public-key') : [download('Download the root', 'root'), download('Download the chain', 'chain')],
       issuers.length > 0 && h('a', { class: 'button', href: `#/issue/${authority.key}` }, 'Request a certificate')),
-    card(null, searchForm(visit, all, authority, typed)), found, own,
+    files.notices, card(null, searchForm(visit, all, authority, typed)), found, own,
     !requesters.length && !session.viewer && h('p', { class: 'muted small' }, 'To issue or revoke here, you must be linked to a requester of this key. An administrator does that with ',
       h('code', {}, 'countersign member rights'), '.'));
 }
@@ -91,7 +92,7 @@ function results(visit, authority, typed, after, { certificates, next }, exports
   const rows = certificates.map((row, at) => [
     h('label', { class: 'pick' }, revokers.length > 0 && boxes[at], h('span', {}, names(row))),
     h('code', { class: 'small' }, safeText(row.serial)), h('span', { class: 'whole' }, row.notAfter > LAST_SECOND ? 'Never' : dateTime(row.notAfter)), state(row),
-    button('Download', async () => save(await caFile(session, authority, 'certificate', row.serial), signal), 'quiet'),
+    button('Download', async () => save((await caFile(session, authority, 'certificate', row.serial)).file, signal), 'quiet'),
   ]);
 
   function selectAll() {

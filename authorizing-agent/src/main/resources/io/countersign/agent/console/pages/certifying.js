@@ -93,13 +93,28 @@ export function askToRevoke(visit, revocation, names, earlierNote = '') {
   });
 }
 
+/**
+ * Returns the action that saves a part of a CA's files, and the element that then shows its warnings.
+ * @param {Visit} visit @param {import('../core/certificates.js').Authority} authority @param {string} [serial]
+ */
+export function caDownloads({ session, signal }, authority, serial) {
+  const notices = h('div', { hidden: true, 'aria-live': 'polite' });
+  const download = (/** @type {string} */ part) => async () => {
+    const { file, warnings } = await caFile(session, authority, part, serial);
+    notices.replaceChildren(...warnings.map((text) => notice('warn', 'Check this file before you use it', safeText(text.replace(/^warning: o/, 'O')))));
+    notices.hidden = warnings.length === 0;
+    save(file, signal);
+  };
+  return { download, notices };
+}
+
 /** Shows how a request for a certificate or CRL has ended. @param {Visit} visit @param {Own} own */
 export function caOutcome(visit, { signed: { request }, view }) {
   const { key, nonce: serial } = request;
   if (request.purpose === 'x509') {
-    const download = (/** @type {string} */ part) => async () => save(await caFile(visit.session, { key, type: 'x509' }, part, serial), visit.signal);
+    const { download, notices } = caDownloads(visit, { key, type: 'x509' }, serial);
     return view.signature
-      ? card('The certificate is ready', h('div', { class: 'row' }, button('Download the certificate', download('certificate'), 'primary'), button('Download the chain', download('chain'))))
+      ? card('The certificate is ready', h('div', { class: 'row' }, button('Download the certificate', download('certificate'), 'primary'), button('Download the chain', download('chain'))), notices)
       : [notice('bad', 'No certificate was issued', safeText(view.reason)), h('div', {}, h('a', { class: 'button', href: `#/issue/${key}` }, 'Ask again'))];
   }
   const revocation = revocationOf(request);

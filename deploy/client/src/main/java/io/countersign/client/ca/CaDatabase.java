@@ -22,7 +22,8 @@ import java.util.Set;
 
 /**
  * The certificates, newest CRL and chain that the coordinator keeps for one key. Each is verified
- * with the key, so a coordinator can withhold one but not invent one.
+ * with the key, so a coordinator can withhold one but not invent one. The exception is a chain from
+ * an outside CA: see {@link ChainOrigin}.
  */
 final class CaDatabase {
   private static final int NOT_FOUND = 404;
@@ -41,7 +42,18 @@ final class CaDatabase {
   }
 
   Optional<Issuer> findIssuer() throws InterruptedException {
+    Optional<Issuer> issuer = issuerToReplace();
+    issuer.ifPresent(one -> origin().check(one.chain()));
+    return issuer;
+  }
+
+  /** Returns the present chain whoever has signed it, so that an import can replace a false one. */
+  Optional<Issuer> issuerToReplace() throws InterruptedException {
     return issuerAt("chain");
+  }
+
+  ChainOrigin origin() {
+    return new ChainOrigin(ring, key);
   }
 
   Optional<Issuer> formerIssuer(int back) throws InterruptedException {
@@ -124,6 +136,7 @@ final class CaDatabase {
     List<String> chain =
         issuer.chain().stream().map(Der::of).map(Base64.getEncoder()::encodeToString).toList();
     ring.post(path("chain"), Map.of("chain", chain));
+    origin().accept(issuer.chain());
   }
 
   Optional<RevocationList> newestCrl() throws InterruptedException {

@@ -7,6 +7,7 @@ import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,12 @@ import java.util.function.Consumer;
 interface CaRing {
   /** Returns the keys in the verified configuration. */
   List<SigningKey> keys();
+
+  /** Returns the keys with the purpose x509, also deleted ones, whose certificates remain. */
+  List<PublicKey> caKeys();
+
+  /** Returns the requester's directory, if it has one. */
+  Optional<Path> directory();
 
   /** Returns the limits that the devices enforce for a key. */
   AccessPolicy.Limits limits(String key);

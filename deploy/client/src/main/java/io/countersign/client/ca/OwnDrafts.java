@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -55,6 +56,16 @@ final class OwnDrafts implements Drafts {
     @Override
     public List<SigningKey> keys() {
       return RemoteRing.signingKeys(ring).map(key -> SigningKey.of(ring, key)).toList();
+    }
+
+    @Override
+    public List<PublicKey> caKeys() {
+      return RemoteRing.caKeys(ring);
+    }
+
+    @Override
+    public Optional<Path> directory() {
+      return Optional.empty();
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -28,6 +29,23 @@ record RemoteRing(RingAccess access) implements CaRing {
   @Override
   public List<SigningKey> keys() {
     return signingKeys(access.ring()).map(key -> access.key(key.name())).toList();
+  }
+
+  @Override
+  public List<PublicKey> caKeys() {
+    return caKeys(access.ring());
+  }
+
+  static List<PublicKey> caKeys(Ring ring) {
+    return ring.keys().stream()
+        .filter(key -> key.record().purposes().contains("x509"))
+        .<PublicKey>map(Ring.KeySet::verificationKey)
+        .toList();
+  }
+
+  @Override
+  public Optional<Path> directory() {
+    return access.directory();
   }
 
   static Stream<Ring.KeySet> signingKeys(Ring ring) {

@@ -12,6 +12,7 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.file.Path;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -44,6 +45,13 @@ final class FakeRing implements CaRing {
   final List<String> cancelled = new ArrayList<>();
   final List<String> requestKeys = new ArrayList<>();
   boolean approving = true;
+
+  /** The requester's directory. */
+  Optional<Path> directory = Optional.empty();
+
+  /** The names of the keys that were deleted. */
+  final List<String> deleted = new ArrayList<>();
+
   AccessPolicy.Limits limits = new AccessPolicy.Limits("ca", List.of(), List.of(), Map.of());
 
   /** Runs before the next submission, which is then refused as overtaken. */
@@ -54,6 +62,7 @@ final class FakeRing implements CaRing {
   @Override
   public List<SigningKey> keys() {
     return SIGNERS.entrySet().stream()
+        .filter(one -> !deleted.contains(one.getKey()))
         .map(
             one ->
                 new SigningKey(
@@ -62,6 +71,16 @@ final class FakeRing implements CaRing {
                     List.of("x509", "crl", "ocsp", "csr"),
                     Instant.EPOCH))
         .toList();
+  }
+
+  @Override
+  public List<PublicKey> caKeys() {
+    return SIGNERS.values().stream().<PublicKey>map(one -> one.key().publicKey()).toList();
+  }
+
+  @Override
+  public Optional<Path> directory() {
+    return directory;
   }
 
   @Override

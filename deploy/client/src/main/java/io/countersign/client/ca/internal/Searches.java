@@ -6,7 +6,9 @@ import io.countersign.client.ca.CrlOptions;
 import io.countersign.client.ca.RevocationList;
 import io.countersign.client.ca.RevocationReason;
 import java.math.BigInteger;
+import java.security.cert.X509Certificate;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -22,6 +24,9 @@ public interface Searches {
   }
 
   Inventory inventory();
+
+  /** Returns a warning if the chain has certificates that no key of the ring has signed. */
+  List<String> chainWarnings(List<X509Certificate> chain);
 
   /** Has the database compared with the devices; empty if the coordinator cannot do that. */
   Optional<DeviceCrls> compared() throws InterruptedException;

@@ -41,7 +41,11 @@ final class CaListings {
 
   record Page(List<Row> certificates, String next) {}
 
-  record File(String name, String text) {}
+  record File(String name, String text, List<String> warnings) {
+    File(String name, String text) {
+      this(name, text, List.of());
+    }
+  }
 
   static Page search(CaCalls.Call call) throws InterruptedException {
     Posted posted = call.posted();
@@ -95,12 +99,16 @@ final class CaListings {
 
   static File file(CaCalls.Call call) throws InterruptedException {
     return switch (call.posted().text("part")) {
-      case "root" -> new File(call.key() + "-root.pem", pem(List.of(root(call))));
-      case "chain" -> new File(call.key() + "-chain.pem", pem(call.ca().chain()));
+      case "root" -> issuers(call, "-root.pem", List.of(root(call)));
+      case "chain" -> issuers(call, "-chain.pem", call.ca().chain());
       case "public-key" -> new File(call.key() + ".pub", publicKey(call));
       case "certificate" -> certificate(call);
       default -> throw Posted.malformed("part", "root, chain, public-key or certificate");
     };
+  }
+
+  private static File issuers(CaCalls.Call call, String suffix, List<X509Certificate> chain) {
+    return new File(call.key() + suffix, pem(chain), Searches.of(call.ca()).chainWarnings(chain));
   }
 
   private static X509Certificate root(CaCalls.Call call) throws InterruptedException {

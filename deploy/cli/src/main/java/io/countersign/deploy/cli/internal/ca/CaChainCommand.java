@@ -2,6 +2,7 @@ package io.countersign.deploy.cli.internal.ca;
 
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.client.ca.CertificateAuthority;
+import io.countersign.client.ca.internal.Searches;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -48,6 +49,7 @@ final class CaChainCommand implements Callable<Integer> {
     boolean toFile = !output.equals(OutputFile.STANDARD_OUTPUT);
     try (CertificateAuthority ca = options.open()) {
       List<X509Certificate> chain = former.isPresent() ? ca.formerChain(former.get()) : ca.chain();
+      Searches.of(ca).chainWarnings(chain).forEach(Console::say);
       byte[] pem = CertificateText.pem(chain);
       if (toFile || !options.json()) {
         options.output(output, force, List.of()).write(Octets.of(pem));
