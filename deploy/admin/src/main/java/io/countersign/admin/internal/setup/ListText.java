@@ -25,6 +25,12 @@ final class ListText {
           "cosign", "**/*.payload",
           "openpgp-clear", "**/Release");
 
+  private static final String AUTHENTICODE_ADVICE =
+      """
+        # Add your own DLLs and installers, such as "**/*.dll" and "**/*.msi", to this rule's 'files' and to each 'except'.
+        # Also add a timestamp-url, without which signatures expire with the certificate.
+      """;
+
   private ListText() {}
 
   /**
@@ -72,10 +78,7 @@ final class ListText {
     } else if (format.equals("sshsig") && all.contains("raw")) {
       settings.add("result = \"{name}.ssh.sig\"");
     }
-    return (format.equals("authenticode")
-            ? "  # Add your own DLLs and installers, such as \"**/*.dll\" and \"**/*.msi\", to this rule's 'files' and to each 'except'.\n"
-                + "  # Also add a timestamp-url, without which signatures expire with the certificate.\n"
-            : "")
+    return (format.equals("authenticode") ? AUTHENTICODE_ADVICE : "")
         + "  { "
         + String.join(", ", settings)
         + " }";
