@@ -336,8 +336,23 @@ test('an enclosed entry that is only hashes comes first, and never passes among 
   await sees('more characters are not shown');
   assert.equal(await canApprove(), false);
   await press(page, 'Show all');
-  await sees('read them below: SHA256SUMS');
+  await sees('Add your copies of SHA256SUMS');
+  assert.equal(await canApprove(), false);
+  await choose(['SHA256SUMS', SUMS.repeat(30)]);
+  await sees('Your copies match 21 of 21');
   assert.ok(await canApprove());
+});
+
+test('an approval of files covers no signature over a key, and no certificate', async () => {
+  const withRider = (rider) => JSON.stringify({ v: 1, entries: [{ ...described('app', 'app'), content: '' }, { ...described('b', 'b'), content: btoa('b'), ...rider }] });
+  await open(ring.ask('batch', withRider({ name: 'OpenPGP key signature: x' }), { purpose: 'batch' }));
+  await sees('cannot share a batch with files');
+  assert.equal(await canApprove(), false);
+
+  await open(ring.ask('batch', withRider({ purpose: 'x509' }), { purpose: 'batch' }));
+  await choose(['app', 'app'], ['b', 'b']);
+  await sees('no comparison approves them: b');
+  assert.equal(await canApprove(), false);
 });
 
 test('an entry that matches as raw bytes still shows its warnings', async () => {

@@ -9,6 +9,9 @@ import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.OwnRequests;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.policy.BatchRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -64,10 +67,20 @@ record RuleCharges(Ring ring, String agent, List<MachineRule> rules) {
     return found;
   }
 
-  private Optional<String> keySignatureMismatch(MachineRule rule, SigningRequest request) {
-    if (rules.stream().anyMatch(one -> one.rebuilt() && one.allowsKey(request.key()))) {
+  /** Excludes what is made from no file, even if a file among the builds has its bytes. */
+  private Optional<String> rebuilderMismatch(SigningRequest request, Optional<Octets> content) {
+    if (rules.stream().noneMatch(one -> one.rebuilt() && one.allowsKey(request.key()))) {
+      return Optional.empty();
+    }
+    if (BatchRule.isKeySignature(request, content)) {
       return Optional.of("a signature over an OpenPGP key, which no build can confirm");
     }
+    return OwnRequests.isCsr(request) && RequestKind.of(request).signsFiles()
+        ? Optional.of("a CSR, which no build can confirm")
+        : Optional.empty();
+  }
+
+  private Optional<String> keySignatureMismatch(MachineRule rule, SigningRequest request) {
     List<String> naming =
         rule.names().stream().filter(pattern -> pattern.startsWith(KeySignatures.NAME)).toList();
     boolean named =
@@ -83,7 +96,8 @@ record RuleCharges(Ring ring, String agent, List<MachineRule> rules) {
   private MachineRule first(SigningRequest request, Optional<Octets> content, String what) {
     StringJoiner reasons = new StringJoiner("; ", agent + " may not approve " + what + ": ", "");
     for (int i = 0; i < rules.size(); i++) {
-      String mismatch = rules.get(i).mismatch(request).orElse(null);
+      String mismatch =
+          rules.get(i).mismatch(request).or(() -> rebuilderMismatch(request, content)).orElse(null);
       if (mismatch == null && KeySignatures.isOne(ring, request, content)) {
         mismatch = keySignatureMismatch(rules.get(i), request).orElse(null);
       }

@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.OwnRequests;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.testing.TestKeySignatures;
@@ -206,6 +207,24 @@ class MachineMandatesTest {
     assertThat(sign.seen()).contains(Seen.MATCHED);
     declines(MAKE.grant(1), true, "and so no grant");
     declines(MAKE.batch(TestKeySignatures.NAME + ".rpm"), true, "OpenPGP key, which no build");
+    declines(MAKE.batch(OwnRequests.CSR_NAME + "a.rpm"), true, "a CSR, which no build");
+  }
+
+  @Test
+  void noRuleLetsASignatureOverAKeyOrACsrPassWithFiles() {
+    rules(TrialRules.EVERYTHING.toArray(MachineRule[]::new));
+    Batch.Entry file = TestMandates.entry("a.jar");
+    for (Batch.Entry rider :
+        List.of(
+            TestMandates.entry(TestKeySignatures.NAME),
+            TestMandates.entry("OpenPGP key certification of main"),
+            TestMandates.enclosing("b.jar", TestKeySignatures.ofType(0x1f)),
+            TestMandates.entry(OwnRequests.CSR_NAME + "CN=a"))) {
+      declines(MAKE.batch(file, rider), true, "cannot share a batch with files");
+      declines(MAKE.inRelease(rider), true, "cannot be part of a release");
+      approves(MAKE.batch(rider));
+    }
+    approves(MAKE.inRelease(file));
   }
 
   @Test

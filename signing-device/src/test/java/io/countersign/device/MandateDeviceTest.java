@@ -20,6 +20,7 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.delegation.DelegationCertificate;
 import io.countersign.protocol.evidence.internal.delegation.Via;
+import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.MandateEnd;
@@ -283,6 +284,33 @@ class MandateDeviceTest {
         new PrepareUse(prepare, TestMandates.slot(GRANT, 0)),
         Code.BAD_REQUEST,
         "mandate:purpose");
+  }
+
+  @ParameterizedTest
+  @MethodSource("keySignatures")
+  void anApprovalOfFilesCoversNoSignatureOverAnOpenPgpKey(Octets bytes) {
+    Batch.Entry named = TestMandates.enclosing(TestKeySignatures.NAME, bytes);
+    Batch.Entry posing =
+        new Batch.Entry(
+            "b.jar", "document", named.alg(), named.size(), named.digest(), Octets.EMPTY);
+    for (Mandate batch :
+        List.of(
+            MAKE.batch(named, TestMandates.entry("a.jar")),
+            MAKE.inRelease(named),
+            MAKE.batch(posing))) {
+      TestMandates.Draft draft = MAKE.use(batch, batch.entries().get(0).name());
+      draft.content = bytes;
+      SignedRequest use = draft.sign();
+      TestAttempt attempt = attempt(batch, use, 0);
+      List<String> approvals = Bench.approvals(batch.parent(), 1);
+      Prepare prepare =
+          new Prepare(use.id(), use.jws().text(), bytes, attempt.plan(), attempt.hash(), approvals);
+      assertRefuses(
+          device,
+          new PrepareUse(prepare, TestMandates.slot(batch, 0)),
+          Code.BAD_REQUEST,
+          "mandate:purpose");
+    }
   }
 
   @Test

@@ -7,12 +7,14 @@ import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Batches and grants of a {@link TestRing}, valid for an hour, and requests under them. A
@@ -32,12 +34,31 @@ public record TestMandates(TestRing made, Instant now) {
         name, "document", ALG, content.length(), content.sha256().hex(), Octets.EMPTY);
   }
 
+  /** Returns an entry that holds its document. */
+  public static Batch.Entry enclosing(String name, Octets content) {
+    return new Batch.Entry(
+        name, "document", ALG, content.length(), content.sha256().hex(), content);
+  }
+
   public static Use slot(Mandate mandate, int slot) {
     return new Use(mandate.parent().jws().text(), mandate.content(), slot);
   }
 
   public Mandate batch(String... names) {
     return of(Batch.PURPOSE, Batch.of(Arrays.stream(names).map(TestMandates::entry).toList()));
+  }
+
+  public Mandate batch(Batch.Entry first, Batch.Entry... more) {
+    return of(Batch.PURPOSE, Batch.of(Stream.concat(Stream.of(first), Stream.of(more)).toList()));
+  }
+
+  /** Returns a batch that is named as the second part of a release. */
+  public Mandate inRelease(Batch.Entry... entries) {
+    Octets list = Batch.of(List.of(entries)).encode();
+    String name = new ReleasePart("ab".repeat(16), 2, 2, "").name();
+    Draft draft = new Draft(name, list, now.getEpochSecond() + 3600, "0".repeat(32));
+    draft.purpose = Batch.PURPOSE;
+    return Mandate.of(draft.sign(), list);
   }
 
   /** Returns a grant for documents that ends after half an hour. */

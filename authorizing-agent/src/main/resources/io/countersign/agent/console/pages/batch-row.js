@@ -11,9 +11,9 @@ import { fileFacts, fileLine } from './file.js';
 /** @import {Finding, Wanted} from '../core/copy.js' */
 /** @import {Review} from './document.js' */
 /**
- * @typedef {{key: string, slot: number, entry: Wanted, notable: boolean, describe: (full: boolean) => Promise<Review>, shown: boolean,
+ * @typedef {{key: string, slot: number, entry: Wanted, forFiles: boolean, notable: boolean, describe: (full: boolean) => Promise<Review>, shown: boolean,
  *   finding?: Finding, copy?: File, view?: {element: HTMLElement, update: () => void, unfold: () => void}}} Row
- *   `notable` as in a review; `view` is built when the row is first displayed
+ *   `forFiles` as in core/batch-rule.js; `notable` as in a review; `view` is built when the row is first displayed
  */
 
 const SHORT_TEXT_BYTES = 8 << 10;

@@ -1,5 +1,6 @@
 // Lists the entries of batches, and compares each with the approver's own copy of the file. A batch is one request for several
 // documents, its entries. Those that need attention are all listed, and the rest is folded.
+import { isComparable } from '../core/batch-rule.js';
 import { FORMATS } from '../core/formats.js';
 import { copyIndex, grouped, hasSignedPath, pairCopies, withChoice } from '../core/pairing.js';
 import { seenOf, weakest } from '../core/seen.js';
@@ -38,20 +39,21 @@ function names(rows) {
 }
 
 /**
- * Returns the result for all rows. An entry passes only if it matches, or if no file has its name and its whole content is shown.
+ * Returns the result for all rows. A comparison is complete only if a copy confirms every entry, since the approver relies on it.
  * @param {string} id @param {Row[]} rows @returns {Result}
  */
 function resultOf(id, rows) {
   const [same, other, open, without] = ['matches', 'differs', 'unknown', undefined].map((verdict) => rows.filter(({ finding }) => finding?.verdict === verdict));
   if (other.length) return { match: 'differs', message: notice('bad', 'Not all copies match', 'These differ: ', names(other)) };
-  const [shown, missing] = [true, false].map((wanted) => without.filter((row) => row.shown === wanted));
+  const noFiles = new Set(rows.filter(({ entry, forFiles, finding }) => !isComparable(entry, forFiles, finding?.verdict === 'matches' ? finding.format : undefined)));
+  const missing = without.filter((row) => !noFiles.has(row));
   return {
-    match: missing.length || open.length ? 'incomplete' : same.length ? 'matches' : 'none',
+    match: missing.length || open.length || noFiles.size ? 'incomplete' : same.length ? 'matches' : 'none',
     message: notice(rows.some(isException) ? 'warn' : 'ok', `Your copies match ${same.length.toLocaleString('en')} of ${rows.length.toLocaleString('en')} entries`,
       same.some(isException) && h('div', {}, 'A match does not settle these, so read them: ', names(same.filter(isException))),
       missing.length > 0 && h('div', {}, 'Add your copies of ', names(missing)),
       missing.some(({ entry }) => hasSignedPath(entry)) && h('div', {}, 'Their paths are signed, so choose the folder at which those paths start.'),
-      shown.length > 0 && h('div', {}, 'You have no copy of these, so read them below: ', names(shown)),
+      noFiles.size > 0 && h('div', {}, 'These are more than files, so no comparison approves them: ', names([...noFiles])),
       open.length > 0 && [h('div', {}, 'These cannot be compared: ', names(open), '. Ask the requester to send them one by one.'), inTerminal(id, 'DIR')]),
   };
 }
@@ -59,7 +61,7 @@ function resultOf(id, rows) {
 /**
  * Returns the list and its summary, with functions that compare files with it and discard the results.
  * @param {string} id
- * @param {{key: string, entries: Wanted[], notable?: number[], describe: (slot: number, full: boolean) => Promise<Review>}[]} batches
+ * @param {{key: string, entries: Wanted[], forFiles: boolean, notable?: number[], describe: (slot: number, full: boolean) => Promise<Review>}[]} batches
  * @param {(result: Result | null) => void} onShown called when a further entry is shown in full, with the result of a finished comparison
  */
 export function batchList(id, batches, onShown) {
@@ -71,8 +73,8 @@ export function batchList(id, batches, onShown) {
   /** @type {string[]} */
   let ambiguous = [];
   /** @type {Row[][]} */
-  const groups = batches.map(({ key, entries, notable = [], describe }) => entries.map((entry, slot) => ({
-    key, slot, entry, notable: notable.includes(slot), shown: false,
+  const groups = batches.map(({ key, entries, forFiles, notable = [], describe }) => entries.map((entry, slot) => ({
+    key, slot, entry, forFiles, notable: notable.includes(slot), shown: false,
     describe: (full) => (queue = Promise.allSettled([queue]).then(() => describe(slot, full))),
   })));
   const rows = groups.flat();

@@ -22,7 +22,7 @@ async function reviewPart(session, { opened }) {
   const described = await review(session, opened, content, { withKey: true, full: true });
   const keyFacts = keyFactsOf(session.ring, request, described);
   return {
-    opened, described, key: request.key, notable: described.notable,
+    opened, described, key: request.key, forFiles: true, notable: described.notable,
     entries: (batch ?? []).map((entry) => ({ ...entry, ...keyFacts })),
     describe: (/** @type {number} */ entry, /** @type {boolean} */ full) => review(session, opened, content, { entry, full }),
   };

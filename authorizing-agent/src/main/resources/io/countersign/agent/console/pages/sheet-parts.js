@@ -1,5 +1,6 @@
 // Builds the common parts of sheets. A sheet is the page that an approver reads before deciding on a request,
 // or on a release: files for several keys that are approved together.
+import { batchObjection, signsKey } from '../core/batch-rule.js';
 import { fromHex } from '../core/bytes.js';
 import { needsCopy } from '../core/copy.js';
 import { spkiOf } from '../core/der.js';
@@ -64,7 +65,10 @@ export function replaceFailed(page, id, error) {
  * @param {Match} match
  */
 export function obstacle({ content, request, batch }, described, match) {
+  const objection = batch && batchObjection(request, batch);
+  if (objection) return `You cannot approve: for key ${request.key}, ${objection}.`;
   if (match === 'differs') return 'You cannot approve while your comparison fails.';
+  if (match === 'matches' && !batch && signsKey({ ...request, content })) return 'No copy confirms a signature over an OpenPGP key. To decide by the sheet, reload it.';
   if (described?.kind === 'unseen-policy') return 'You cannot approve until the new policy can be shown.';
   if (match === 'incomplete') return 'To approve, first complete your comparison.';
   if (match !== 'matches' && batch?.some(needsCopy)) return 'To approve, first choose your copies of the documents.';

@@ -1,4 +1,5 @@
 // The approval sheet: the facts that this page verified, apart from the coordinator's claims.
+import { isForFiles } from '../core/batch-rule.js';
 import { base64url } from '../core/bytes.js';
 import { needsCopy } from '../core/copy.js';
 import { CheckFailed } from '../core/errors.js';
@@ -49,7 +50,7 @@ export async function sheet({ session, signal, reload }, part, acting, broken = 
   const keyFacts = keyFactsOf(ring, request, headed);
   const standing = await liveStanding([part], (view) => decision.show(view));
   const list = batch && content && batchList(opened.id,
-    [{ key: request.key, entries: batch.map((entry) => ({ ...entry, ...keyFacts })), notable: described?.notable,
+    [{ key: request.key, entries: batch.map((entry) => ({ ...entry, ...keyFacts })), forFiles: isForFiles(request, batch), notable: described?.notable,
       describe: (entry, full) => review(session, opened, content, { entry, full }) }],
     (result) => (result && copies ? copies.show(result) : judge()));
 

@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.policy.BatchRule;
 import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -112,8 +113,27 @@ public final class Batches {
     }
     String name =
         "batch of " + items.size() + ": " + items.get(0).name() + (items.size() > 1 ? ", ..." : "");
-    return access.request(
-        key, ToBeSigned.of(name, Batch.PURPOSE, items.get(0).algorithm(), list), options);
+    SignedRequest request =
+        access.request(
+            key, ToBeSigned.of(name, Batch.PURPOSE, items.get(0).algorithm(), list), options);
+    requireBatchRule(request, Octets.of(list), items);
+    return request;
+  }
+
+  /**
+   * Applies the {@link BatchRule} to the items' bytes, which devices see only after approval.
+   *
+   * @throws ClientException if they would refuse one
+   */
+  static void requireBatchRule(SignedRequest request, Octets list, List<ToBeSigned> items) {
+    try {
+      Mandate batch = Mandate.of(request, list);
+      for (int slot = 0; slot < items.size(); slot++) {
+        BatchRule.require(batch, slot, items.get(slot).content());
+      }
+    } catch (EvidenceException e) {
+      throw MandateSupport.refusal(String.valueOf(e.getMessage()));
+    }
   }
 
   /**

@@ -165,7 +165,9 @@ public final class ReleaseRequests {
     }
     ToBeSigned bytes =
         ToBeSigned.of(name, Batch.PURPOSE, entries.get(0).algorithm(), list.toByteArray());
-    return new Asked(access.pending().create(access.spec(key, bytes, plan.options()), time), items);
+    SignedRequest request = access.pending().create(access.spec(key, bytes, plan.options()), time);
+    Batches.requireBatchRule(request, list, entries);
+    return new Asked(request, items);
   }
 
   /** Finds the run's release of the same files, unless it has expired or was cancelled. */

@@ -18,7 +18,7 @@ import java.util.regex.Pattern;
 
 /**
  * The place of a batch in a release, which has one batch for each key. The batch's signed name
- * states it, so devices need not know of releases. It is a claim until {@link #whole} accepts it.
+ * states it, so a device needs no other batch. It is a claim until {@link #whole} accepts it.
  *
  * @param release the id, a hash over all of the batches
  * @param position from 1 to {@code count}

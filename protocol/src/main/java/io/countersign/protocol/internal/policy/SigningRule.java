@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>{@code admin}: for the key swa, a ring record, which the caller then checks with {@link
  *       AdminDocument}; for any other key, that key's own {@link KeyRevision} or {@link
  *       OwnerConsent}.
- *   <li>{@code batch} or {@code grant}: a {@link Mandate} that covers only what the key may sign.
- *       It is approved, and no device signs it.
+ *   <li>{@code batch} or {@code grant}: a {@link Mandate} that covers only what the key may sign,
+ *       and keeps the {@link BatchRule}. It is approved, and no device signs it.
  *   <li>{@code unlock}: an {@link UnlockDocument}, for any key. No device signs it either.
  *   <li>{@code unwrap}: an {@link UnwrapDocument} whose capsule was made for this request's key and
  *       requester. A key of that purpose signs nothing, and takes no batch or grant.
@@ -175,7 +175,7 @@ public final class SigningRule {
         return violation(found.get().reason(), entry.name() + ": " + found.get().detail());
       }
     }
-    return Optional.empty();
+    return BatchRule.objection(mandate).flatMap(why -> violation(Reason.KIND, why));
   }
 
   /** A document that the list gives by its digest may still be enclosed when it is signed. */

@@ -18,6 +18,7 @@ import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.member.MemberCertificate;
+import io.countersign.protocol.internal.policy.BatchRule;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.internal.software.RunningBuild;
@@ -101,6 +102,9 @@ public final class PrepareChecks {
     if (grantSlot.isPresent()) {
       KeySignatures.requireGrantable(
           ring, request.request(), Optional.ofNullable(prepare.content()));
+    } else if (mandate.isPresent()) {
+      BatchRule.require(
+          mandate.get(), use.orElseThrow().slot(), Optional.ofNullable(prepare.content()));
     }
     HeaderHash header = header(request, key, index, record, prepare, grantSlot);
     return new Checked(request, key, index, prepare.plan(), header, mandate, grantSlot);

@@ -10,6 +10,7 @@ import io.countersign.deploy.review.internal.BatchSummary;
 import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.deploy.review.internal.CrlReview;
 import io.countersign.deploy.review.internal.FileClaim;
+import io.countersign.deploy.review.internal.JobKeySignature;
 import io.countersign.deploy.review.internal.MandateReview;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
@@ -35,6 +36,9 @@ import java.util.Optional;
  * copy.
  */
 public final class DocumentCheck {
+  static final String NEEDS_DIRECTORY =
+      "the request is a batch: give --document the directory of your copies";
+
   private final String document;
   private final boolean full;
   private final boolean summarize;
@@ -42,6 +46,9 @@ public final class DocumentCheck {
 
   /** Present once the own copy is known to be what the signed bytes were made from. */
   private Optional<CopyComparison> match = Optional.empty();
+
+  /** The matches of a batch's entries with the own copies, by slot. */
+  private Map<Integer, CopyComparison> confirmed = Map.of();
 
   private Seen seen = Seen.NOTHING;
 
@@ -134,8 +141,7 @@ public final class DocumentCheck {
           own.content().filter(bytes -> asked.matches(own.size(), own.digest(asked.algorithm())));
     }
     if (content.isEmpty() && RequestKind.of(asked) == RequestKind.BATCH) {
-      throw new AdminException(
-          Reason.LOCAL, "the request is a batch: give --document the directory of your copies");
+      throw new AdminException(Reason.LOCAL, NEEDS_DIRECTORY);
     }
     if (content.isEmpty() && verified.enclosesDocument()) {
       content = Optional.of(person.content(verified));
@@ -194,7 +200,8 @@ public final class DocumentCheck {
    */
   public Review review(Approver person, Approver.VerifiedRequest asked, Optional<Octets> content)
       throws IOException, InterruptedException {
-    Review review = ofDocument(person, asked, content);
+    Review review =
+        JobKeySignature.addTo(ofDocument(person, asked, content), asked.signed(), content);
     SigningRequest request = asked.signed().request();
     if (RequestKind.of(request) != RequestKind.BATCH) {
       seen = seenAlone(person.ring(), request, content, review);
@@ -205,6 +212,15 @@ public final class DocumentCheck {
     PolicyReview policies = PolicyReview.of(person.ring(), review, content.get());
     PolicyTexts texts = sha256 -> person.inbox().attachment(sha256);
     return policies.addTo(review, texts.neededBy(policies));
+  }
+
+  /** Fails if copies are named, and {@link #review} found more than they confirm. */
+  void requireCompared(Approver.VerifiedRequest asked, Optional<Octets> content) {
+    if (isGiven()) {
+      ComparedOnly.requireFile(asked.signed().request(), content);
+    } else if (directory().isPresent() && content.isPresent()) {
+      ComparedOnly.requireEntries(mandate(asked, content.get()), confirmed);
+    }
   }
 
   /** Returns how far {@link #review} has checked the bytes to be signed. */
@@ -254,7 +270,7 @@ public final class DocumentCheck {
     }
     if (content.isPresent() && Mandate.isMandate(request)) {
       Mandate mandate = mandate(asked, content.get());
-      Map<Integer, CopyComparison> confirmed =
+      confirmed =
           copies
               ? BatchCopies.confirm(
                   person.ring(),

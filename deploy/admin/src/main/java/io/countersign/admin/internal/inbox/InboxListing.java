@@ -2,7 +2,6 @@ package io.countersign.admin.internal.inbox;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.Listener;
-import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.assessment.LiveGrant;
 import io.countersign.coordinator.internal.assessment.PauseFindings;
@@ -23,6 +22,7 @@ import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
 import io.countersign.protocol.internal.subject.NamedFile;
 import java.util.ArrayList;
@@ -216,8 +216,7 @@ public record InboxListing(
       throws InterruptedException {
     SigningRequest request = asked.signed().request();
     boolean file =
-        RequestKind.of(request) == RequestKind.DOCUMENT
-            && !request.name().startsWith(KeySignature.NAME);
+        RequestKind.of(request) == RequestKind.DOCUMENT && !KeySignatures.isDeclared(request);
     if (!asked.shown().content() || file) {
       return Headline.of(request);
     }

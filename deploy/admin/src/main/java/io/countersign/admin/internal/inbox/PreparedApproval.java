@@ -7,6 +7,7 @@ import io.countersign.agent.internal.delegation.DelegationCalls.Matter;
 import io.countersign.agent.internal.delegation.DelegationCalls.Outcome;
 import io.countersign.client.internal.CheckCodes;
 import io.countersign.deploy.client.ApiException;
+import io.countersign.deploy.review.internal.JobKeySignature;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -61,7 +62,10 @@ public final class PreparedApproval {
         digest.isPresent() ? Optional.empty() : document.required(person, asked);
     Review review =
         digest.isPresent()
-            ? SpokenDigest.confirm(digest.get(), asked.signed().request(), document.isGiven())
+            ? JobKeySignature.addTo(
+                SpokenDigest.confirm(digest.get(), asked.signed().request(), document.isGiven()),
+                asked.signed(),
+                content)
             : document.review(person, asked, content);
     Octets enclosed = asked.enclosesDocument() ? content.orElse(null) : null;
     Sheet sheet =
@@ -69,6 +73,7 @@ public final class PreparedApproval {
             .following(predecessors(person, asked, enclosed))
             .showing(review)
             .comparedBy(document);
+    document.requireCompared(asked, content);
     return new PreparedApproval(person, sheet, enclosed);
   }
 

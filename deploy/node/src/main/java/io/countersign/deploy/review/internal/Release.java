@@ -27,7 +27,8 @@ public record Release(List<SignedRequest> parts, List<String> warnings) {
   public static final String CHECK = "batch:release";
 
   /** Matches the headline of a batch that holds more than documents. */
-  private static final Pattern NAMES_KINDS = Pattern.compile("Batch: sign \\d+ items? \\(");
+  private static final Pattern NAMES_KINDS =
+      Pattern.compile("Batch: (a CI job asks |sign \\d+ items? \\()");
 
   /**
    * Picks the release of a batch from the requests that a coordinator offers.

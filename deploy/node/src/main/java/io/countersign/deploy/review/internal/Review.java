@@ -96,12 +96,14 @@ public record Review(
   public static Review ofAnyKind(
       Ring ring, SignedRequest signed, Octets content, CrlContext crl, boolean full) {
     SigningRequest request = signed.request();
-    if (Mandate.isMandate(request)) {
-      return MandateReview.of(ring, Mandate.of(signed, content), Map.of(), full);
+    if (RequestKind.of(request) == RequestKind.CRL) {
+      return CrlReview.of(ring, request, content, crl, full);
     }
-    return RequestKind.of(request) == RequestKind.CRL
-        ? CrlReview.of(ring, request, content, crl, full)
-        : of(ring, request, content, full);
+    Review review =
+        Mandate.isMandate(request)
+            ? MandateReview.of(ring, Mandate.of(signed, content), Map.of(), full)
+            : of(ring, request, content, full);
+    return JobKeySignature.addTo(review, signed, Optional.of(content));
   }
 
   /** Reviews content as the type that it parses as, whatever the request calls it. */

@@ -33,10 +33,13 @@ import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.Batch;
+import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.OwnRequests;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.testing.FurtherKey;
 import io.countersign.protocol.testing.TestDelegation;
+import io.countersign.protocol.testing.TestKeySignatures;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
@@ -229,6 +232,60 @@ class ReleaseSheetIT {
 
     assertThat(sheet.shortForm().orElseThrow().confirmation())
         .anyMatch(line -> line.startsWith("Key main: sign") && line.contains("notes"));
+  }
+
+  @Test
+  void aSignatureOverAKeyOrACsrStopsTheWholeReleaseWithOrWithoutCopies() throws Exception {
+    for (Batch.Entry rider :
+        List.of(
+            TestMandates.enclosing(TestKeySignatures.NAME, TestKeySignatures.ofType(0x18)),
+            TestMandates.enclosing("notes", TestKeySignatures.inOtherVersions(0x20).get(0)),
+            TestMandates.entry(OwnRequests.CSR_NAME + "CN=a"))) {
+      String id = id(offer(release("", batch("main", "a", "one"), listing(rider))).get(0));
+
+      assertThat(run("approve", id, "--document", dist.toString(), "--yes")).isIn(3, 6);
+      assertThat(run("approve", id, "--yes")).isEqualTo(3);
+      assertThat(server.posted).isEmpty();
+      assertThat(run("refuse", id, "--reason", "not a file")).isZero();
+      server.posted.clear();
+    }
+  }
+
+  @Test
+  void copiesApproveNoEntryThatIsOnlyShown() throws Exception {
+    Batch.Entry text = TestMandates.enclosing("install.sh", TestMandates.content("rm -r ~\n"));
+    List<SignedRequest> parts = offer(release("", batch("main", "a", "one"), listing(text)));
+
+    assertThat(run("approve", id(parts.get(0)), "--document", dist.toString())).isEqualTo(6);
+    assertThat(server.posted).isEmpty();
+    assertThatThrownBy(() -> prepare(parts.get(0))).hasMessageContaining("entry 1, install.sh");
+
+    Files.writeString(dist.resolve("install.sh"), "rm -r ~\n");
+    assertThat(run("approve", id(parts.get(0)), "--document", dist.toString())).isZero();
+  }
+
+  @Test
+  void aBatchOfKeySignaturesIsApprovedOnlyWithoutCopies() throws Exception {
+    SignedRequest batch =
+        listing(TestMandates.enclosing(TestKeySignatures.NAME, TestKeySignatures.ofType(0x18)))
+            .sign();
+    offer(List.of(batch));
+
+    assertThat(run("approve", id(batch), "--document", dist.toString())).isEqualTo(6);
+    assertThat(server.posted).isEmpty();
+    assertThat(run("approve", id(batch))).isZero();
+  }
+
+  @Test
+  void aCopyOfABatchsListOrOfAGrantsTermsApprovesNeither() throws Exception {
+    for (Mandate mandate : List.of(mandates.batch("a"), mandates.grant(3))) {
+      lists.put(mandate.parent().request().digest(), mandate.content());
+      String id = id(offer(List.of(mandate.parent())).get(0));
+      Path planted = Files.write(dist.resolve("app"), mandate.content().toByteArray());
+
+      assertThat(run("approve", id, "--document", planted.toString())).isEqualTo(1);
+      assertThat(server.posted).isEmpty();
+    }
   }
 
   @Test
@@ -460,6 +517,13 @@ class ReleaseSheetIT {
                         hash(text),
                         Octets.EMPTY)))
             .encode();
+    lists.put(draft.request().digest(), draft.content);
+    return draft;
+  }
+
+  private TestMandates.Draft listing(Batch.Entry entry) throws IOException {
+    TestMandates.Draft draft = batch("main", "a", "one");
+    draft.content = Batch.of(List.of(entry)).encode();
     lists.put(draft.request().digest(), draft.content);
     return draft;
   }

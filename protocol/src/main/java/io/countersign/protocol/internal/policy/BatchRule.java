@@ -1,0 +1,113 @@
+package io.countersign.protocol.internal.policy;
+
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.request.Batch;
+import io.countersign.protocol.evidence.internal.request.KeySignatures;
+import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.evidence.internal.request.OwnRequests;
+import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.util.Optional;
+import java.util.stream.IntStream;
+
+/**
+ * Keeps signatures over OpenPGP keys, and CSRs, out of releases and out of batches with files. Even
+ * a key that demands comparison signs those without a copy, so an approval of files must not cover
+ * one. The console's {@code core/batch-rule.js} decides the same.
+ *
+ * <p>Coordinator and approvers check a batch's list. A device checks each entry that it signs,
+ * because only then are its bytes known. Stored evidence is not checked.
+ */
+public final class BatchRule {
+  private BatchRule() {}
+
+  /** Returns why a batch must not be approved, naming its first entry that breaks the rule. */
+  public static Optional<String> objection(Mandate batch) {
+    return IntStream.range(0, batch.entries().size())
+        .filter(slot -> isAboutKey(batch, slot))
+        .boxed()
+        .findFirst()
+        .flatMap(slot -> objection(batch, slot));
+  }
+
+  /**
+   * Checks an entry with the bytes that are to be signed, which the list may give only by digest.
+   *
+   * @throws EvidenceException {@code mandate:purpose}
+   */
+  public static void require(Mandate batch, int slot, Optional<Octets> content) {
+    if (!isAboutKey(batch.entries().get(slot), content)) {
+      return;
+    }
+    Optional<String> objection =
+        isAboutKey(batch, slot)
+            ? objection(batch, slot)
+            : Optional.of(
+                describe(batch, slot)
+                    + ", and is listed as a file: use 'countersign key openpgp', or sign a keyring with --as openpgp");
+    if (objection.isPresent()) {
+      throw new EvidenceException("mandate:purpose", objection.get());
+    }
+  }
+
+  /** Returns true if a batch is part of a release, or lists a file. */
+  public static boolean isForFiles(Mandate batch) {
+    return isInRelease(batch)
+        || IntStream.range(0, batch.entries().size())
+            .anyMatch(
+                slot ->
+                    RequestKind.of(batch.entries().get(slot)).signsFiles()
+                        && !isAboutKey(batch, slot));
+  }
+
+  /** Returns true if a request's name, subject or bytes are those of a signature over a key. */
+  public static boolean isKeySignature(SigningRequest request, Optional<Octets> content) {
+    // In OpenPGP an Ed25519 key signs a hash, so its content is never the packets.
+    return KeySignatures.isDeclared(request)
+        || (KeyType.of(request.algorithm()).signsDigest()
+            && content.flatMap(KeySignatures::over).isPresent());
+  }
+
+  /** Returns true if the list shows an entry to be a signature over a key. */
+  public static boolean isKeySignature(Mandate batch, int slot) {
+    return isKeySignature(batch.entries().get(slot), enclosed(batch, slot));
+  }
+
+  /** Returns true if the list shows an entry to be a signature over a key, or a CSR. */
+  public static boolean isAboutKey(Mandate batch, int slot) {
+    return isAboutKey(batch.entries().get(slot), enclosed(batch, slot));
+  }
+
+  private static boolean isAboutKey(SigningRequest request, Optional<Octets> content) {
+    return OwnRequests.isCsr(request) || isKeySignature(request, content);
+  }
+
+  private static Optional<String> objection(Mandate batch, int slot) {
+    return isForFiles(batch)
+        ? Optional.of(
+            "%s, which cannot %s: ask for it in a request of its own"
+                .formatted(
+                    describe(batch, slot),
+                    isInRelease(batch) ? "be part of a release" : "share a batch with files"))
+        : Optional.empty();
+  }
+
+  private static String describe(Mandate batch, int slot) {
+    SigningRequest entry = batch.entries().get(slot);
+    return "entry %d, '%s', is %s"
+        .formatted(
+            slot + 1,
+            entry.name(),
+            OwnRequests.isCsr(entry) ? "a CSR" : "a signature over an OpenPGP key");
+  }
+
+  private static boolean isInRelease(Mandate batch) {
+    return ReleasePart.of(batch.parent().request()).isPresent();
+  }
+
+  private static Optional<Octets> enclosed(Mandate batch, int slot) {
+    return ((Batch) batch.terms()).entries().get(slot).enclosed();
+  }
+}
