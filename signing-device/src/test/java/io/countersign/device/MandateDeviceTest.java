@@ -298,19 +298,29 @@ class MandateDeviceTest {
             MAKE.batch(named, TestMandates.entry("a.jar")),
             MAKE.inRelease(named),
             MAKE.batch(posing))) {
-      TestMandates.Draft draft = MAKE.use(batch, batch.entries().get(0).name());
-      draft.content = bytes;
-      SignedRequest use = draft.sign();
-      TestAttempt attempt = attempt(batch, use, 0);
-      List<String> approvals = Bench.approvals(batch.parent(), 1);
-      Prepare prepare =
-          new Prepare(use.id(), use.jws().text(), bytes, attempt.plan(), attempt.hash(), approvals);
-      assertRefuses(
-          device,
-          new PrepareUse(prepare, TestMandates.slot(batch, 0)),
-          Code.BAD_REQUEST,
-          "mandate:purpose");
+      assertRefuses(device, firstEntry(batch, bytes), Code.BAD_REQUEST, "mandate:purpose");
     }
+  }
+
+  @Test
+  void aBatchOfNothingButSignaturesOverKeysIsSigned() {
+    Octets bytes = TestKeySignatures.ofType(0x13);
+    Batch.Entry entry = TestMandates.enclosing(TestKeySignatures.NAME, bytes);
+
+    assertThat(device.ask(firstEntry(MAKE.batch(entry, entry), bytes)))
+        .singleElement()
+        .isInstanceOf(Voted.class);
+  }
+
+  private static PrepareUse firstEntry(Mandate batch, Octets bytes) {
+    TestMandates.Draft draft = MAKE.use(batch, batch.entries().get(0).name());
+    draft.content = bytes;
+    SignedRequest use = draft.sign();
+    TestAttempt attempt = attempt(batch, use, 0);
+    List<String> approvals = Bench.approvals(batch.parent(), 1);
+    return new PrepareUse(
+        new Prepare(use.id(), use.jws().text(), bytes, attempt.plan(), attempt.hash(), approvals),
+        TestMandates.slot(batch, 0));
   }
 
   @Test
