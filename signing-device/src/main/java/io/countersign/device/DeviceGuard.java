@@ -97,7 +97,7 @@ final class DeviceGuard {
           setup.opener().accepted(mark.counters());
           Reading now = setup.clock().get();
           HeartbeatMonitor heartbeat = new HeartbeatMonitor(setup.heartbeat(), mark, now);
-          Duration heldUntil = now.boot().plus(mark.heldAt(now));
+          Duration heldUntil = now.boot().plus(setup.log().holds().remaining(mark, now));
           return new DeviceGuard(context, setup, gate, heartbeat, heldUntil).begin();
         });
   }
@@ -246,21 +246,23 @@ final class DeviceGuard {
    * Carries out a threat rule. It acts first and logs afterwards, so that logging cannot delay it.
    */
   private void respond(ThreatRule rule, Duration now) {
+    Runnable alarm = () -> gate.alarms().raise(setup.device(), rule);
     switch (rule.action()) {
-      case RECORD, ALARM -> {}
+      case RECORD -> {}
+      case ALARM -> alarm.run();
       case DISARM -> {
         vault.hold(now.plus(rule.hold()));
         vault.disarm("a threat rule fired; it stays disarmed for " + Durations.text(rule.hold()));
+        // Someone may answer the alarm by cutting the power, so the hold is saved first.
+        marks.afterSaving(alarm);
       }
       case ERASE -> {
         if (!heartbeat.isErased()) {
           heartbeat.erased();
           vault.erase("a threat rule fired");
         }
+        alarm.run();
       }
-    }
-    if (rule.action() != ThreatRule.Action.RECORD) {
-      gate.alarms().raise(setup.device(), rule);
     }
     append(rule.entry());
   }

@@ -4,6 +4,7 @@ import io.countersign.device.internal.ledger.AttemptLedger;
 import io.countersign.device.internal.log.ExcerptReader;
 import io.countersign.device.internal.log.LedgerReplay;
 import io.countersign.device.internal.log.LedgerSnapshot;
+import io.countersign.device.internal.log.LoggedHolds;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.IdentityVerifier;
 import io.countersign.protocol.evidence.Ring;
@@ -50,6 +51,7 @@ public final class DeviceLog implements AutoCloseable {
   private final HeadWitness heads;
   private final RecordMark records;
   private final LockOutMemory lockOuts;
+  private final LoggedHolds holds;
   private final Optional<LedgerSnapshot> memory;
   private @Nullable LedgerReplay replay;
 
@@ -60,6 +62,7 @@ public final class DeviceLog implements AutoCloseable {
     this.heads = replay.heads();
     this.records = replay.records();
     this.lockOuts = replay.lockOuts();
+    this.holds = replay.holds();
     this.replay = replay;
     this.memory = replay.memory();
     memory.ifPresent(log::remember);
@@ -186,6 +189,11 @@ public final class DeviceLog implements AutoCloseable {
   /** Returns the lock-outs logged before this start. */
   LockOutMemory lockOuts() {
     return lockOuts;
+  }
+
+  /** Returns the holds logged before this start. */
+  LoggedHolds holds() {
+    return holds;
   }
 
   /** Returns the checkpoints of other nodes logged before this start. */

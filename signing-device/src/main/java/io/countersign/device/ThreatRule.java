@@ -1,11 +1,13 @@
 package io.countersign.device;
 
 import io.countersign.device.internal.log.EventWriter;
+import io.countersign.device.internal.log.LoggedHolds;
 import io.countersign.protocol.log.LogEntry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * A rule that triggers a guard's response when an event occurs too often.
@@ -79,19 +81,16 @@ public record ThreatRule(
 
   /** Returns the log entry to write when the rule fires. */
   LogEntry entry() {
-    return LogEntry.of(
-        EventWriter.THREAT,
-        Map.of(
-            "event",
-            event.label(),
-            "severity",
-            event.severity().label(),
-            "count",
-            count,
-            "withinMillis",
-            within.toMillis(),
-            "action",
-            action.label()));
+    Map<String, Object> body = new TreeMap<>();
+    body.put("event", event.label());
+    body.put("severity", event.severity().label());
+    body.put("count", count);
+    body.put("withinMillis", within.toMillis());
+    body.put("action", action.label());
+    if (action == Action.DISARM) {
+      body.put(LoggedHolds.HOLD_MILLIS, hold.toMillis());
+    }
+    return LogEntry.of(EventWriter.THREAT, body);
   }
 
   private static ThreatRule alarm(ThreatEvent event, int count) {

@@ -143,7 +143,7 @@ final class VaultController {
     arming++;
     nextTry = now.plus(RETRY).plus(RETRY);
     context.getLog().info("{} hears enough heartbeat sources and is arming", setup.device());
-    append("node-guard-armed", arming);
+    append(EventWriter.ARMED, arming);
   }
 
   /** Starts loading the shares once the log entry of the current arming is durable. */

@@ -126,7 +126,7 @@ class DeviceGuardTest {
 
   private final BeatSealer sealer = sealer(1);
   private final Path folder;
-  private final DeviceLog log;
+  private DeviceLog log;
   private boolean opened = true;
   private Ring ring = Bench.RING;
   private List<ThreatRule> threats = ThreatRule.DEFAULT;
@@ -1035,6 +1035,91 @@ class DeviceGuardTest {
     KIT.stop(again);
     assertThat(kinds().stream().filter(kind -> !kind.equals("node-guard-disarmed")))
         .containsExactly("node-guard-armed", "threat", "node-guard-armed");
+  }
+
+  /** Fires a rule with a hold of ten minutes, and waits until the guard has carried it out. */
+  private void fireHold(ActorRef<GuardMessage> guard) {
+    guard.tell(new GuardMessage.Threatened(ThreatEvent.LOCKED_OUT));
+    guard.tell(new GuardMessage.Threatened(ThreatEvent.LOCKED_OUT));
+    await(() -> assertThat(vault.ready()).isEmpty());
+  }
+
+  private ActorRef<GuardMessage> armedWithARuleThatHolds() {
+    threats = List.of(rule(ThreatRule.Action.DISARM));
+    eraseAfter = Duration.ofHours(2);
+    ActorRef<GuardMessage> guard = guard();
+    beat();
+    awaitArmed();
+    awaitMarkWritten(guard);
+    return guard;
+  }
+
+  private ActorRef<GuardMessage> restartWithItsLog() throws IOException {
+    log.close();
+    log = DeviceLog.open(folder, Bench.device(1), Bench.identity(1), wall());
+    return guard();
+  }
+
+  @Test
+  void aHoldThatNeverReachedTheMarkIsRecoveredFromTheLog() throws IOException {
+    ActorRef<GuardMessage> guard = armedWithARuleThatHolds();
+    diskFault.set(new IOException("the power is cut"));
+    fireHold(guard);
+    KIT.stop(guard);
+    diskFault.set(null);
+    threats = List.of();
+    pass(Duration.ofMinutes(9));
+    guard = restartWithItsLog();
+    beatTaken();
+    await(() -> assertThat(marks.get(marks.size() - 1).heldAt(clock.get())).hasMinutes(1));
+    assertThat(gate.isOpen()).isFalse();
+    pass(Duration.ofMinutes(1));
+    beatTaken();
+    awaitArmed();
+    KIT.stop(guard);
+
+    // A hold that has ended stays ended, whatever the date.
+    clock.set(new Reading(Duration.ofMinutes(1), "boot-2", START));
+    marks.add(Mark.of(clock.get(), Duration.ZERO, Map.of(), false));
+    guard = restartWithItsLog();
+    beat();
+    awaitArmed();
+    KIT.stop(guard);
+  }
+
+  @Test
+  void aStopSavesAHoldThatWaitsBehindAnotherWrite() {
+    ActorRef<GuardMessage> guard = armedWithARuleThatHolds();
+    CountDownLatch slow = new CountDownLatch(1);
+    marksHang.set(slow);
+    pass(Duration.ofSeconds(2));
+    tick(guard);
+    fireHold(guard);
+    CompletableFuture<Void> stopped =
+        CompletableFuture.runAsync(() -> KIT.stop(guard, Duration.ofSeconds(30)));
+    await(() -> assertThat(markThread.get().isShutdown()).isTrue());
+    slow.countDown();
+    stopped.join();
+    assertThat(marks.get(marks.size() - 1).heldAt(clock.get())).hasMinutes(10);
+  }
+
+  @Test
+  void theAlarmOfAHoldWaitsUntilTheHoldIsSavedOrOverdue() {
+    ActorRef<GuardMessage> guard = armedWithARuleThatHolds();
+    CountDownLatch slow = new CountDownLatch(1);
+    marksHang.set(slow);
+    try {
+      fireHold(guard);
+      tick(guard);
+      assertThat(gate.isOpen()).isFalse();
+      assertThat(alarms).isEmpty();
+      pass(Duration.ofSeconds(2));
+      await(() -> assertThat(alarms).hasSize(1));
+    } finally {
+      slow.countDown();
+    }
+    KIT.stop(guard);
+    assertThat(alarms).hasSize(1);
   }
 
   @Test

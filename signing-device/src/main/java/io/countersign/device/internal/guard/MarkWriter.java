@@ -9,8 +9,11 @@ import io.countersign.protocol.internal.text.Causes;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -31,7 +34,10 @@ public final class MarkWriter implements Closeable {
   private final Logger log;
   private final ExecutorService disk;
 
+  private final Queue<Runnable> afterSaving = new ArrayDeque<>();
+
   private Duration every = MOST;
+  private @Nullable Mark latest;
   private @Nullable Mark writing;
   private @Nullable Mark waiting;
   private boolean saved = true;
@@ -80,6 +86,7 @@ public final class MarkWriter implements Closeable {
   public void save(Mark mark) {
     Duration now = mark.at().boot();
     next = now.plus(every);
+    latest = mark;
     Mark before = writing;
     if (before == null) {
       write(mark);
@@ -88,6 +95,17 @@ public final class MarkWriter implements Closeable {
     waiting = mark;
     if (now.compareTo(before.at().boot().plus(every)) >= 0) {
       failed("it takes longer than " + every);
+    }
+  }
+
+  /** Runs an action once the mark that was just passed is durable, has failed or is overdue. */
+  public void afterSaving(Runnable action) {
+    afterSaving.add(action);
+  }
+
+  private void runWaitingActions() {
+    while (!afterSaving.isEmpty()) {
+      afterSaving.remove().run();
     }
   }
 
@@ -118,6 +136,8 @@ public final class MarkWriter implements Closeable {
     if (mark != null) {
       waiting = null;
       write(mark);
+    } else {
+      runWaitingActions();
     }
   }
 
@@ -126,11 +146,32 @@ public final class MarkWriter implements Closeable {
       log.error("{} stops signing: its guard state (mark) cannot be saved: {}", device, why);
     }
     saved = false;
+    runWaitingActions();
   }
 
-  /** Shuts the thread down. A running write may still complete. */
+  /**
+   * Shuts the thread down. If the latest mark has a hold and may not be durable, it first writes
+   * that mark, and waits up to 5 s for the disk.
+   */
   @Override
   public void close() {
+    Mark last = latest;
+    if (last == null || last.held().isZero() || (writing == null && saved)) {
+      disk.shutdown();
+      return;
+    }
+    disk.execute(
+        () ->
+            attempted(last)
+                .ifPresent(why -> log.error("{} cannot save its hold: {}", device, why)));
     disk.shutdown();
+    try {
+      if (!disk.awaitTermination(MOST.toMillis(), TimeUnit.MILLISECONDS)) {
+        log.error("{} cannot save its hold: it takes longer than {}", device, MOST);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    runWaitingActions();
   }
 }

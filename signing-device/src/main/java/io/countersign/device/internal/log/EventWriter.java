@@ -69,6 +69,9 @@ public final class EventWriter {
   public static final String THREAT = "threat";
   public static final String ERASED = "node-guard-erased";
 
+  /** The entry with which a guard begins to arm. */
+  public static final String ARMED = "node-guard-armed";
+
   private static final int REQUEST_OCTETS = 32;
 
   private EventWriter() {}

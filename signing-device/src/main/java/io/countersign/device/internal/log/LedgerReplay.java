@@ -32,6 +32,7 @@ public final class LedgerReplay implements Consumer<LogRecord> {
   private HeadWitness heads = HeadWitness.NONE;
   private final RecordMark ringRecords = new RecordMark();
   private final LockOutMemory lockOuts = new LockOutMemory();
+  private final LoggedHolds holds = new LoggedHolds();
   private final LatestRecords notices = new LatestRecords(LedgerSnapshot::topic);
   private long records;
   private @Nullable IllegalStateException unreadable;
@@ -51,6 +52,7 @@ public final class LedgerReplay implements Consumer<LogRecord> {
       heads = heads.replayed(record);
       ringRecords.accept(record);
       lockOuts.accept(record);
+      holds.accept(record);
       notices.accept(record);
     } catch (IllegalStateException e) {
       unreadable = e;
@@ -99,6 +101,10 @@ public final class LedgerReplay implements Consumer<LogRecord> {
   /** Returns the logged lock-outs. */
   public LockOutMemory lockOuts() {
     return lockOuts;
+  }
+
+  public LoggedHolds holds() {
+    return holds;
   }
 
   /** Returns the latest configuration record that the log mentions. */

@@ -1,0 +1,47 @@
+package io.countersign.device.internal.log;
+
+import io.countersign.protocol.guard.Mark;
+import io.countersign.protocol.guard.Reading;
+import io.countersign.protocol.log.LogRecord;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * The holds that threat rules began since the device last armed, recovered from its audit log. The
+ * guard's mark lacks a hold if the device stopped before that file was written. Not thread-safe.
+ */
+public final class LoggedHolds implements Consumer<LogRecord> {
+  /** The field of a threat's entry that has the length of its hold. */
+  public static final String HOLD_MILLIS = "holdMillis";
+
+  /** The latest start of a hold of each length. */
+  private final Map<Duration, Instant> starts = new HashMap<>();
+
+  @Override
+  public void accept(LogRecord record) {
+    if (record.kind().equals(EventWriter.ARMED)) {
+      starts.clear();
+    } else if (record.kind().equals(EventWriter.THREAT) && record.has(HOLD_MILLIS)) {
+      starts.put(Duration.ofMillis(record.number(HOLD_MILLIS)), record.at());
+    }
+  }
+
+  /**
+   * Returns the longest hold that remains, of these and the mark's. Time is counted from the mark,
+   * because the log has only the wall clock, which can be set.
+   */
+  public Duration remaining(Mark mark, Reading now) {
+    Duration longest = mark.heldAt(now);
+    for (Map.Entry<Duration, Instant> hold : starts.entrySet()) {
+      Duration fromMark = Duration.between(mark.at().wall(), hold.getValue()).plus(hold.getKey());
+      Duration left = Collections.min(List.of(hold.getKey(), mark.heldFor(fromMark).heldAt(now)));
+      longest = Collections.max(List.of(longest, left));
+    }
+    return longest;
+  }
+}
