@@ -1,19 +1,15 @@
 package io.countersign.protocol.log;
 
 import io.countersign.protocol.internal.io.ChannelScope;
-import io.countersign.protocol.internal.io.FileAccess;
+import io.countersign.protocol.internal.io.LockFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An exclusive lock on a directory: an operating-system lock on a small file, released however the
@@ -22,10 +18,10 @@ import org.jspecify.annotations.Nullable;
 public final class FolderLock implements Closeable {
   private static final int PID_OCTETS = 20;
 
-  private final FileChannel channel;
+  private final LockFile lock;
 
-  private FolderLock(FileChannel channel) {
-    this.channel = channel;
+  private FolderLock(LockFile lock) {
+    this.lock = lock;
   }
 
   /**
@@ -36,42 +32,33 @@ public final class FolderLock implements Closeable {
    * @throws IOException if the file is a symbolic link or cannot be opened
    */
   public static FolderLock acquire(Path file) throws IOException {
-    FileChannel channel =
-        FileChannel.open(
-            file,
-            Set.of(
-                StandardOpenOption.CREATE,
-                StandardOpenOption.READ,
-                StandardOpenOption.WRITE,
-                LinkOption.NOFOLLOW_LINKS),
-            FileAccess.privateFile(file));
+    String self = Long.toString(ProcessHandle.current().pid());
+    LockFile lock =
+        LockFile.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)
+            .orElseThrow(() -> inUse(file, self));
     boolean locked = false;
     try {
-      if (tryLock(channel) == null) {
-        throw new LogInUse(
-            file
-                + " is held by process "
-                + holder(channel)
-                + ", and two processes must not write one log: stop that process, or use it");
+      if (!lock.tryLock()) {
+        throw inUse(file, holder(lock.channel()));
       }
-      channel.truncate(0);
-      channel.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"), 0);
+      lock.channel().truncate(0);
+      lock.channel().write(StandardCharsets.US_ASCII.encode(self + "\n"), 0);
       locked = true;
-      ChannelScope.register(channel);
-      return new FolderLock(channel);
+      ChannelScope.register(lock);
+      return new FolderLock(lock);
     } finally {
       if (!locked) {
-        channel.close();
+        lock.close();
       }
     }
   }
 
-  private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
-    try {
-      return channel.tryLock();
-    } catch (OverlappingFileLockException e) {
-      return null;
-    }
+  private static LogInUse inUse(Path file, String holder) {
+    return new LogInUse(
+        file
+            + " is held by process "
+            + holder
+            + ", and two processes must not write one log: stop that process, or use it");
   }
 
   private static String holder(FileChannel channel) throws IOException {
@@ -84,6 +71,6 @@ public final class FolderLock implements Closeable {
   /** Releases the lock. */
   @Override
   public void close() throws IOException {
-    channel.close();
+    lock.close();
   }
 }

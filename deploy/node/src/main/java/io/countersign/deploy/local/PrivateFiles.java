@@ -3,16 +3,13 @@ package io.countersign.deploy.local;
 import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.io.FileAccess;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Creates directories with mode 0700 and files with mode 0600. */
@@ -40,14 +37,6 @@ public final class PrivateFiles {
 
   public static void create(Path file, String text) throws IOException {
     create(file, text.getBytes(StandardCharsets.UTF_8));
-  }
-
-  /** Opens a lock file, creating it if necessary. */
-  static FileChannel lockFile(Path file) throws IOException {
-    return FileChannel.open(
-        file,
-        Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-        FileAccess.privateFile(file));
   }
 
   /** Replaces a file atomically and durably. Concurrent callers must hold a lock. */

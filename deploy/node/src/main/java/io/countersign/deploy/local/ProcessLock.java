@@ -1,34 +1,33 @@
 package io.countersign.deploy.local;
 
+import io.countersign.protocol.internal.io.LockFile;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Path;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An exclusive lock between processes, held as an operating system file lock and so released
  * however the process ends. The file is never deleted, because that would admit a second holder.
  */
 public final class ProcessLock implements AutoCloseable {
-  private final FileChannel channel;
+  private final LockFile lock;
 
-  private ProcessLock(FileChannel channel) {
-    this.channel = channel;
+  private ProcessLock(LockFile lock) {
+    this.lock = lock;
   }
 
   /** Takes the lock, or returns empty if it is held, even by this process. */
   public static Optional<ProcessLock> tryAcquire(Path file) throws IOException {
-    FileChannel channel = PrivateFiles.lockFile(file);
+    Optional<LockFile> lock = LockFile.open(file);
     boolean locked = false;
     try {
-      locked = tryLock(channel) != null;
-      return locked ? Optional.of(new ProcessLock(channel)) : Optional.empty();
+      locked = lock.isPresent() && lock.get().tryLock();
+      return locked ? lock.map(ProcessLock::new) : Optional.empty();
     } finally {
-      if (!locked) {
-        channel.close();
+      if (!locked && lock.isPresent()) {
+        lock.get().close();
       }
     }
   }
@@ -39,34 +38,27 @@ public final class ProcessLock implements AutoCloseable {
    * @param waiting runs once if the call has to wait
    */
   public static ProcessLock acquire(Path file, Runnable waiting) throws IOException {
-    FileChannel channel = PrivateFiles.lockFile(file);
+    String heldHere = file + " is held by this process already";
+    LockFile lock = LockFile.open(file).orElseThrow(() -> new IOException(heldHere));
     boolean locked = false;
     try {
-      if (tryLock(channel) == null) {
+      if (!lock.tryLock()) {
         waiting.run();
-        FileLock unused = channel.lock();
+        FileLock unused = lock.channel().lock();
       }
       locked = true;
-      return new ProcessLock(channel);
+      return new ProcessLock(lock);
     } catch (OverlappingFileLockException e) {
-      throw new IOException(file + " is held by this process already", e);
+      throw new IOException(heldHere, e);
     } finally {
       if (!locked) {
-        channel.close();
+        lock.close();
       }
-    }
-  }
-
-  private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
-    try {
-      return channel.tryLock();
-    } catch (OverlappingFileLockException e) {
-      return null;
     }
   }
 
   @Override
   public void close() throws IOException {
-    channel.close();
+    lock.close();
   }
 }

@@ -7,19 +7,15 @@ import io.countersign.protocol.internal.io.DurableFiles;
 import io.countersign.protocol.internal.io.FileAccess;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -45,7 +41,7 @@ final class FileStorage implements Storage {
 
   private final Path folder;
   private final boolean cached;
-  private final Optional<FileChannel> lock;
+  private final Optional<ProcessLock> lock;
   private volatile boolean closed;
   private final NavigableMap<String, Row> rows = new ConcurrentSkipListMap<>();
 
@@ -59,10 +55,7 @@ final class FileStorage implements Storage {
           use == Use.BESIDE_OWNER
               ? Optional.empty()
               : Optional.of(
-                  FileChannel.open(
-                      folder.resolve("lock"),
-                      Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-                      FileAccess.privateFile(folder)));
+                  ProcessLock.tryAcquire(folder.resolve("lock")).orElseThrow(this::inUse));
     } catch (IOException e) {
       throw failure(e);
     }
@@ -76,9 +69,6 @@ final class FileStorage implements Storage {
 
   private void load() {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "*" + SUFFIX)) {
-      if (lock.isPresent() && lock.get().tryLock() == null) {
-        throw inUse();
-      }
       if (!cached) {
         return;
       }
@@ -86,8 +76,6 @@ final class FileStorage implements Storage {
         Row row = read(file);
         rows.put(row.name(), row);
       }
-    } catch (OverlappingFileLockException e) {
-      throw inUse();
     } catch (IOException e) {
       throw failure(e);
     }
