@@ -239,11 +239,16 @@ public final class CryptokiSession implements AutoCloseable {
 
   /** Returns the public numbers of an RSA key, if the object shows them. */
   public Optional<RSAPublicKeySpec> rsaNumbers(long key) {
-    BigInteger modulus = new BigInteger(1, shown(key, CKA_MODULUS));
+    BigInteger modulus = modulus(key);
     BigInteger exponent = new BigInteger(1, shown(key, CKA_PUBLIC_EXPONENT));
     return modulus.signum() == 0 || exponent.signum() == 0
         ? Optional.empty()
         : Optional.of(new RSAPublicKeySpec(modulus, exponent));
+  }
+
+  /** Returns a key's RSA modulus, or 0 if it shows none. */
+  public BigInteger modulus(long key) {
+    return new BigInteger(1, shown(key, CKA_MODULUS));
   }
 
   /** Decrypts with RSA-OAEP and an empty label, under SHA-1 or else SHA-256. */

@@ -12,6 +12,7 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -75,7 +76,10 @@ final class TokenChild {
   private final String refusedBy;
   private final Map<String, String> selector = new TreeMap<>();
   private final byte[] pin;
-  private final byte[] file;
+
+  /** The file to open, or else the ids of the recorded keys, separated by spaces. */
+  private final byte[] input;
+
   private String description = "";
   private boolean made;
   private long code;
@@ -93,7 +97,7 @@ final class TokenChild {
       selector.put(in.readUTF(), in.readUTF());
     }
     pin = in.readNBytes(in.readInt());
-    file = in.readNBytes(in.readInt());
+    input = in.readNBytes(in.readInt());
   }
 
   public static void main(String[] arguments) throws IOException {
@@ -219,14 +223,32 @@ final class TokenChild {
     if (keys.isEmpty()) {
       throw missing();
     }
-    if (keys.size() > 1) {
-      throw unfit("is there twice");
-    }
-    if (session.canLeave(keys.get(0))) {
+    long key = keys.size() == 1 ? keys.get(0) : recordedAmong(session, keys);
+    if (session.canLeave(key)) {
       throw unfit("can be exported");
     }
-    return publicKey(session, keys.get(0))
+    return publicKey(session, key)
         .orElseThrow(() -> unlessUnread(unfit("is no RSA key of 2048 bits or more")));
+  }
+
+  /** A key that came later with the same label must not lock the node out. */
+  private long recordedAmong(CryptokiSession session, List<Long> keys) throws TokenException {
+    for (String id : new String(input, StandardCharsets.US_ASCII).split(" ", -1)) {
+      for (long key : keys) {
+        if (hasId(session, key, id)) {
+          return key;
+        }
+      }
+    }
+    throw unlessUnread(
+        new TokenException(
+            TokenProblem.FAILED,
+            "several keys have the label '%s', so add id= to the URI, or name another with object="
+                .formatted(object)));
+  }
+
+  private boolean hasId(CryptokiSession session, long key, String id) {
+    return publicKey(session, key).map(TokenKey::idOf).equals(Optional.of(id));
   }
 
   /** Makes the key. A call that failed may have made it, so a search precedes each further try. */
@@ -263,9 +285,9 @@ final class TokenChild {
   /** Returns the wrapping key, followed by the content. */
   private byte[] open(CryptokiSession session) throws TokenException {
     try {
-      Envelope envelope = new Envelope(file);
+      Envelope envelope = new Envelope(input);
       for (long handle : labelled(session, CKO_PRIVATE_KEY)) {
-        if (publicKey(session, handle).map(TokenKey::idOf).equals(Optional.of(envelope.keyId()))) {
+        if (hasId(session, handle, envelope.keyId())) {
           byte[] key =
               Arrays.copyOf(
                   session.decryptOaep(handle, envelope.usesSha1(), envelope.wrappedKey()),
@@ -283,13 +305,18 @@ final class TokenChild {
   /** Also looks at the public key's object, since a private key need not show its exponent. */
   private Optional<byte[]> publicKey(CryptokiSession session, long key) {
     return numbers(session, key)
-        .or(
-            () ->
-                labelled(session, CKO_PUBLIC_KEY).stream()
-                    .findFirst()
-                    .flatMap(shown -> numbers(session, shown)))
+        .or(() -> publicObject(session, key).flatMap(shown -> numbers(session, shown)))
         .filter(numbers -> numbers.getModulus().bitLength() >= MIN_BITS)
         .map(TokenChild::encoded);
+  }
+
+  /** Returns the object of a private key's public half. Of several, their modulus decides. */
+  private Optional<Long> publicObject(CryptokiSession session, long key) {
+    List<Long> all = labelled(session, CKO_PUBLIC_KEY);
+    BigInteger modulus = all.size() > 1 ? session.modulus(key) : BigInteger.ZERO;
+    return all.stream()
+        .filter(one -> modulus.signum() == 0 || session.modulus(one).equals(modulus))
+        .findFirst();
   }
 
   private Optional<RSAPublicKeySpec> numbers(CryptokiSession session, long key) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The PKCS#11 token and PIN that an operator chose for a node's secrets. Secrets: the PIN. */
 public final class TokenChoice {
@@ -27,6 +28,9 @@ public final class TokenChoice {
 
   /** The description of the token that is meant if the URI matches several. */
   private volatile String recorded = "";
+
+  /** The ids of the keys that are meant if the URI matches several, the latest first. */
+  private volatile List<String> recordedKeys = List.of();
 
   /**
    * Takes ownership of the PIN. The label of the key may be empty.
@@ -61,7 +65,7 @@ public final class TokenChoice {
     Token named = tokenOf(node);
     TokenProcess calls = new TokenProcess(starter, named, pin, recorded, "");
     TokenKey key = key(calls, named.object(), generate);
-    recorded = key.description();
+    prefer(key);
     // One failure does not rule out the hash, unless its code is about the mechanism.
     for (int tries = 0; tries < 2 && !UNKNOWN_HASH.contains(calls.code()); tries++) {
       try {
@@ -79,9 +83,21 @@ public final class TokenChoice {
     return older;
   }
 
+  private void prefer(TokenKey key) {
+    recorded = key.description();
+    recordedKeys = Stream.concat(Stream.of(key.id()), recordedKeys.stream()).distinct().toList();
+  }
+
+  private void preferKeysOf(Path directory) throws IOException {
+    List<TokenKey> keys = Protection.of(directory).map(Protection::keys).orElse(List.of());
+    for (int i = keys.size() - 1; i >= 0; i--) {
+      prefer(keys.get(i));
+    }
+  }
+
   private TokenKey key(TokenProcess calls, String label, boolean generate) throws IOException {
     try {
-      return calls.key(generate);
+      return calls.key(generate, recordedKeys.toArray(String[]::new));
     } catch (TokenException e) {
       throw e.problem() != TokenProblem.ABSENT
           ? e
@@ -103,10 +119,11 @@ public final class TokenChoice {
   }
 
   /**
-   * Returns a node's proved key, if the token has it. Of several, the directory's token is meant.
+   * Returns a node's proved key, if the token has it. Of several tokens or keys, the directory's is
+   * meant.
    */
   public Optional<TokenKey> find(Path directory, String node) throws IOException {
-    Protection.of(directory).ifPresent(known -> recorded = known.key().description());
+    preferKeysOf(directory);
     try {
       return Optional.of(prove(node, /* generate= */ false));
     } catch (TokenException e) {
@@ -119,6 +136,7 @@ public final class TokenChoice {
 
   /** Finds or makes a node's key, and chooses it for a directory's new files. */
   public Protection enrol(Path directory, String node) throws IOException {
+    preferKeysOf(directory);
     return adopt(directory, prove(node, /* generate= */ true));
   }
 

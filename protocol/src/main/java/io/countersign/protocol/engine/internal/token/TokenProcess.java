@@ -75,9 +75,14 @@ final class TokenProcess {
     return code;
   }
 
-  TokenKey key(boolean generate) throws IOException {
+  /**
+   * @param recordedKeys the ids of the keys to choose if several match, the best first
+   */
+  TokenKey key(boolean generate, String... recordedKeys) throws IOException {
     byte[] spki =
-        call(generate ? TokenChild.Task.FIND_OR_GENERATE : TokenChild.Task.FIND, new byte[0]);
+        call(
+            generate ? TokenChild.Task.FIND_OR_GENERATE : TokenChild.Task.FIND,
+            String.join(" ", recordedKeys).getBytes(StandardCharsets.US_ASCII));
     return new TokenKey(token, description, TokenKey.SHA256, HexFormat.of().formatHex(spki));
   }
 
@@ -86,11 +91,11 @@ final class TokenProcess {
     return call(TokenChild.Task.OPEN, envelope.encoded());
   }
 
-  private byte[] call(TokenChild.Task task, byte[] file) throws IOException {
+  private byte[] call(TokenChild.Task task, byte[] input) throws IOException {
     Process child = starter.start(token);
     byte[] output = new byte[MAX_ANSWER_BYTES];
     try {
-      FutureTask<Integer> exchange = new FutureTask<>(() -> exchange(child, task, file, output));
+      FutureTask<Integer> exchange = new FutureTask<>(() -> exchange(child, task, input, output));
       Thread thread = new Thread(exchange, "token-call");
       thread.setDaemon(true);
       thread.start();
@@ -164,7 +169,7 @@ final class TokenProcess {
   }
 
   /** Sends the request, and returns the length of the child's output. */
-  private int exchange(Process child, TokenChild.Task task, byte[] file, byte[] output)
+  private int exchange(Process child, TokenChild.Task task, byte[] input, byte[] output)
       throws IOException {
     try (DataOutputStream out = new DataOutputStream(child.getOutputStream())) {
       for (String text :
@@ -176,7 +181,7 @@ final class TokenProcess {
         out.writeUTF(one.getKey());
         out.writeUTF(one.getValue());
       }
-      for (byte[] bytes : List.of(pin, file)) {
+      for (byte[] bytes : List.of(pin, input)) {
         out.writeInt(bytes.length);
         out.write(bytes);
       }

@@ -51,14 +51,23 @@ public record TokenUri(
    * @param defaultModule the module for a URI without {@code module-path}; may be empty
    */
   public static TokenUri parse(String text, String defaultModule, TokenFailure.Factory<?> errors) {
-    return parse(text, defaultModule, KNOWN, errors);
+    return parse(text, defaultModule, KNOWN, "--pin-file, or pin-file in node.conf", errors);
   }
 
   private static TokenUri parse(
-      String text, String defaultModule, List<String> known, TokenFailure.Factory<?> errors) {
+      String text,
+      String defaultModule,
+      List<String> known,
+      String pinOption,
+      TokenFailure.Factory<?> errors) {
     Map<String, String> attributes = new HashMap<>();
     // A manufacturer's name may have a plain ampersand.
     for (String part : text.substring(SCHEME.length()).split("[;?]|&(?=[\\w-]+=|[;?&]|$)", -1)) {
+      if (part.toLowerCase(Locale.ROOT).startsWith("pin-")) {
+        throw errors.of(
+            "a PKCS#11 URI must not give the PIN: remove pin-value or pin-source, and name the PIN's file with "
+                + pinOption);
+      }
       if (!part.isEmpty()) {
         add(attributes, part.split("=", 2), known, errors);
       }
@@ -85,7 +94,13 @@ public record TokenUri(
       throw errors.of("a token needs a URI such as pkcs11:token=LABEL?module-path=FILE");
     }
     List<String> known = Stream.concat(KNOWN.stream(), OF_KEY.stream()).toList();
-    TokenUri uri = parse(text, System.getenv().getOrDefault(MODULE_VARIABLE, ""), known, errors);
+    TokenUri uri =
+        parse(
+            text,
+            System.getenv().getOrDefault(MODULE_VARIABLE, ""),
+            known,
+            "--token-pin-file",
+            errors);
     if (!List.of("private", "public").contains(uri.attributes.getOrDefault("type", "private"))) {
       throw errors.of("the PKCS#11 URI must name an RSA key: use the one with type=private");
     }
@@ -101,11 +116,6 @@ public record TokenUri(
       List<String> known,
       TokenFailure.Factory<?> errors) {
     String name = pair[0].toLowerCase(Locale.ROOT);
-    if (name.startsWith("pin-")) {
-      throw errors.of(
-          "a PKCS#11 URI must not give the PIN: remove pin-value or pin-source. The command's"
-              + " --help says how to give the PIN");
-    }
     if (pair.length < 2 || !(known.contains(name) || OF_LIBRARY.contains(name))) {
       throw errors.of(
           "the PKCS#11 URI has '%s': use only NAME=VALUE with %s"

@@ -50,6 +50,32 @@ class VendorHabitsIT {
     enrol("object=spare");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"plain", "yubihsm", "nethsm", "cloudhsm"})
+  void ofSeveralKeysWithOneLabelTheRecordedOneIsMeant(String vendor) throws Exception {
+    token.behaveAs(vendor);
+    TokenKey recorded = enrol("token=t");
+    for (String id : new String[] {"02", "03"}) {
+      token.soft.tool(
+          "--pin %s -k --key-type rsa:2048 --label countersign-amber --id %s"
+              .formatted(SoftToken.PIN, id));
+    }
+    assertThat(token.choice().find(node, "amber")).contains(recorded);
+    assertThat(enrol("token=t")).isEqualTo(recorded);
+    assertThatThrownBy(() -> token.choice().enrol(node.resolve("new"), "amber"))
+        .hasMessageContaining("add id=");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"pin-value=7391", "pin-source=/7391"})
+  void aPinInTheUriIsSentToItsOption(String pin) {
+    assertThatThrownBy(() -> token.choice("token=t;" + pin, SoftToken.PIN))
+        .hasMessageContaining(" --token-pin-file")
+        .hasMessageNotContaining("7391");
+    assertThatThrownBy(() -> TokenUri.parse("pkcs11:?" + pin, "/m", IllegalArgumentException::new))
+        .hasMessageContaining(" --pin-file");
+  }
+
   @Test
   void aLoginWithTwoPossibleCausesNamesBoth() throws IOException {
     token.behaveAs("nethsm");
