@@ -58,7 +58,7 @@ public final class FurtherKeysReader {
     String heading = "No keys can be added to ring " + ring.name() + " with " + file;
     Config config = ConfigFactory.empty();
     if (problems.trusted("file of new keys", file)) {
-      config = Hocon.parse(file, problems::add);
+      config = Hocon.parseUtf8(file, problems::add);
     }
     problems.throwIfAny(heading);
     HoconFields fields =

@@ -74,7 +74,7 @@ public final class RingFileReader {
     String heading = "No ring can be created with " + file;
     Config config = com.typesafe.config.ConfigFactory.empty();
     if (problems.trusted("ring file", file)) {
-      config = Hocon.parse(file, problems::add);
+      config = Hocon.parseUtf8(file, problems::add);
     }
     problems.throwIfAny(heading);
     HoconFields fields =

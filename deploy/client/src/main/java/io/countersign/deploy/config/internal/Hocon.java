@@ -2,7 +2,10 @@ package io.countersign.deploy.config.internal;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigList;
+import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigParseOptions;
+import com.typesafe.config.ConfigValue;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.wire.Refusal;
 import java.io.IOException;
@@ -11,6 +14,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Parses a HOCON file with bounds on its length and nesting depth. */
 public final class Hocon {
@@ -35,6 +39,43 @@ public final class Hocon {
     return text(file, problems)
         .map(text -> parse(text, file.toString(), problems))
         .orElseGet(ConfigFactory::empty);
+  }
+
+  /**
+   * Like {@link #parse(Path, Consumer)}, and also reports each line on which a name or a value is
+   * not UTF-8. Comments may be in any encoding.
+   */
+  public static Config parseUtf8(Path file, Consumer<String> problems) {
+    Config config = parse(file, problems);
+    undecodedLines(config.root())
+        .sorted()
+        .distinct()
+        .forEach(
+            line ->
+                problems.accept(
+                    "line %d is in another encoding, such as Windows-1252: save the file as UTF-8"
+                        .formatted(line)));
+    return config;
+  }
+
+  /** Finds the replacement character, which decoding leaves for bytes that are not UTF-8. */
+  private static IntStream undecodedLines(ConfigValue value) {
+    if (value instanceof ConfigList list) {
+      return list.stream().flatMapToInt(Hocon::undecodedLines);
+    }
+    if (value instanceof ConfigObject object) {
+      return object.entrySet().stream()
+          .flatMapToInt(
+              one ->
+                  IntStream.concat(
+                      lineIfUndecoded(one.getKey(), one.getValue()),
+                      undecodedLines(one.getValue())));
+    }
+    return lineIfUndecoded(String.valueOf(value.unwrapped()), value);
+  }
+
+  private static IntStream lineIfUndecoded(String text, ConfigValue at) {
+    return text.contains("\ufffd") ? IntStream.of(at.origin().lineNumber()) : IntStream.empty();
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ceremony;
 
+import io.countersign.admin.internal.setup.SetupReview;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.DealingProcess;
 import io.countersign.deploy.ceremony.PlanFile;
@@ -12,6 +13,7 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.cli.internal.terminal.StdinWatcher;
+import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.ceremony.TranscriptCheck;
 import io.countersign.protocol.engine.internal.SecretProcess;
@@ -19,6 +21,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -61,6 +64,16 @@ public final class CeremonyCommands {
           Optional<Path> output)
       throws IOException, InterruptedException {
     Plan plan = PlanFile.read(file, Clock.systemUTC());
+    Optional<SetupBlock> setup =
+        PlanFile.isOfOneCeremony(file) ? Optional.empty() : SetupBlock.in(file);
+    if (setup.isPresent()) {
+      try {
+        new SetupReview(plan, setup.get()).check();
+      } catch (NoSuchFileException e) {
+        // A site may read the ring file for its firewall rules, without the published key.
+        Console.say("warning: " + e.getFile() + " is missing, and 'ring ceremony table' needs it");
+      }
+    }
     if (output.isPresent()) {
       PlanOutput.write(plan, output.get(), file, List.of());
     } else {
