@@ -1,5 +1,6 @@
 package io.countersign.deploy.ceremony;
 
+import io.countersign.deploy.ceremony.internal.KeyCheck;
 import io.countersign.deploy.guard.Destruction;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.device.ceremony.TableCore;
@@ -19,6 +20,8 @@ import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
 import io.countersign.protocol.engine.SecretFile;
 import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.thresholdrsa.PublicRecord;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -53,6 +56,7 @@ final class CeremonyRelay implements AutoCloseable {
   private final CompletableFuture<Optional<Fault>> end = new CompletableFuture<>();
   private final TableCore core;
   private final RelayListener listener;
+  private final KeyCheck keys;
   private TableState state;
   private Optional<Stage> stage = Optional.empty();
   private boolean isShown;
@@ -69,6 +73,7 @@ final class CeremonyRelay implements AutoCloseable {
   CeremonyRelay(
       Board empty,
       Optional<Jws.Signer> card,
+      KeyCheck keys,
       CeremonyFolder folder,
       InetSocketAddress listen,
       Consumer<RosterView> shown,
@@ -77,6 +82,7 @@ final class CeremonyRelay implements AutoCloseable {
       throws IOException {
     Plan plan = empty.plan();
     this.folder = folder;
+    this.keys = keys;
     this.shown = shown;
     this.say = say;
     this.administrator = administrator(folder.administrator());
@@ -148,7 +154,7 @@ final class CeremonyRelay implements AutoCloseable {
   }
 
   private void step(TableInput input) {
-    run(() -> execute(core.step(state, input)));
+    run(() -> execute(checked(input)));
   }
 
   /** An action on the relay's thread that may fail. */
@@ -204,6 +210,31 @@ final class CeremonyRelay implements AutoCloseable {
       stage = state.board().stage();
       stage.ifPresent(next -> say.accept("waiting for " + state.waitingFor()));
     }
+  }
+
+  /**
+   * Takes a step, or aborts in its place if it would complete a deal with a wrong key. The deal's
+   * last message is then not passed on, so no device stores a share.
+   */
+  private TableStep checked(TableInput input) {
+    TableStep step = core.step(state, input);
+    Board next = step.state().board();
+    Optional<String> objection =
+        next.stage()
+            .filter(now -> now.kind() == Kind.HOLDS && !next.stage().equals(stage))
+            .flatMap(now -> objection(next));
+    return objection.map(why -> core.step(state, new TableInput.Abort(why))).orElse(step);
+  }
+
+  private Optional<String> objection(Board board) {
+    return board.plan().keys().stream()
+        .flatMap(
+            key -> {
+              PublicRecord dealt =
+                  board.deal().orElseThrow().records(key.name()).values().iterator().next();
+              return keys.objection(key.name(), KeyType.publicKey(dealt)).stream();
+            })
+        .findFirst();
   }
 
   /** Reports each arrival in the stages that wait for people. */

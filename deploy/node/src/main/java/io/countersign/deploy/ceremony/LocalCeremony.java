@@ -1,5 +1,6 @@
 package io.countersign.deploy.ceremony;
 
+import io.countersign.deploy.ceremony.internal.KeyCheck;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.ceremony.Board;
 import io.countersign.protocol.ceremony.Fault;
@@ -91,7 +92,8 @@ public final class LocalCeremony implements AutoCloseable {
           "the plan names an administrator's card, and none was supplied");
     }
     InetSocketAddress listen = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    try (TableRun table = TableRun.begin(empty, card, folder, listen, this::ask, say, clock)) {
+    try (TableRun table =
+        TableRun.begin(empty, card, KeyCheck.NONE, folder, listen, this::ask, say, clock)) {
       CompletableFuture<Optional<Fault>> broken = new CompletableFuture<>();
       for (ParticipantGroup seats : hosts.take(empty, table.port())) {
         add(seats, broken);

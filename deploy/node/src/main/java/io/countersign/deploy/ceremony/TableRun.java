@@ -1,6 +1,7 @@
 package io.countersign.deploy.ceremony;
 
 import io.countersign.agent.CardException;
+import io.countersign.deploy.ceremony.internal.KeyCheck;
 import io.countersign.deploy.config.internal.Sites;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ProcessLock;
@@ -87,15 +88,18 @@ public final class TableRun implements AutoCloseable {
       Consumer<String> say,
       Clock clock)
       throws IOException {
-    return begin(Board.of(plan), card, folder, listen, shown, say, clock);
+    return begin(Board.of(plan), card, KeyCheck.NONE, folder, listen, shown, say, clock);
   }
 
   /**
+   * Like the other overloads, with a check of the keys. For Countersign's own commands.
+   *
    * @param empty the initial board, shared within this process
    */
-  static TableRun begin(
+  public static TableRun begin(
       Board empty,
       Optional<Jws.Signer> card,
+      KeyCheck keys,
       CeremonyFolder folder,
       InetSocketAddress listen,
       Consumer<RosterView> shown,
@@ -106,7 +110,7 @@ public final class TableRun implements AutoCloseable {
     ProcessLock lock = lock(folder);
     try {
       return new TableRun(
-          folder, lock, new CeremonyRelay(empty, card, folder, listen, shown, say, clock));
+          folder, lock, new CeremonyRelay(empty, card, keys, folder, listen, shown, say, clock));
     } catch (IOException | RuntimeException e) {
       lock.close();
       throw e;

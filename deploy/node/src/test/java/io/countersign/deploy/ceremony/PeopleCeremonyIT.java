@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.agent.CardException;
+import io.countersign.deploy.ceremony.internal.KeyCheck;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.FurtherKeysReader;
 import io.countersign.protocol.ceremony.Board;
@@ -76,6 +77,31 @@ class PeopleCeremonyIT {
 
   private static X509Certificate certificate(Map<String, Octets> all, String name) {
     return RecordKeys.certificate(name, Objects.requireNonNull(all.get(name)).hex());
+  }
+
+  @Test
+  void theTablesObjectionToAKeyEndsTheCeremonyWithoutARing() throws Exception {
+    Plan plan = plan();
+    CeremonyFolder ceremony = CeremonyFolder.of(folder, plan.ring());
+    KeyCheck check =
+        (name, key) ->
+            Optional.of(name + " is another " + key.getAlgorithm() + " key")
+                .filter(any -> name.equals("main"));
+    try (TableRun table =
+        TableRun.begin(
+            Board.of(plan),
+            ADMINISTRATOR,
+            check,
+            ceremony,
+            new InetSocketAddress("127.0.0.1", 0),
+            roster -> {},
+            line -> {},
+            Clock.systemUTC())) {
+      BroughtCards.give(ceremony, plan);
+      assertThat(CeremonyInOneProcess.join(folder, plan, table.port()).orElseThrow().toString())
+          .contains("main is another RSA key");
+    }
+    assertThat(ceremony.ring().exists()).isFalse();
   }
 
   @Test

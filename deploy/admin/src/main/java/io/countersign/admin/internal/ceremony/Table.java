@@ -5,8 +5,10 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.deploy.ceremony.CeremonyFolder;
 import io.countersign.deploy.ceremony.TableRun;
+import io.countersign.deploy.ceremony.internal.KeyCheck;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.internal.Sites;
+import io.countersign.protocol.ceremony.Board;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
 import io.countersign.protocol.evidence.Role;
@@ -76,7 +78,10 @@ public record Table(Path home, LocalSeats own, Endpoint listen, Clock clock, Lis
    * @return the fault that stopped the ceremony, if any
    */
   public Optional<Fault> run(
-      AdministratorCard.Source card, Ceremonies.PersonSource person, Consumer<Endpoint> listening)
+      AdministratorCard.Source card,
+      KeyCheck keys,
+      Ceremonies.PersonSource person,
+      Consumer<Endpoint> listening)
       throws IOException, InterruptedException {
     Plan plan = own.plan();
     CeremonyFolder folder = CeremonyFolder.of(home, plan.ring());
@@ -87,8 +92,9 @@ public record Table(Path home, LocalSeats own, Endpoint listen, Clock clock, Lis
             AdministratorCard.unlock(plan, folder, card, clock.instant());
         TableRun run =
             TableRun.begin(
-                plan,
+                Board.of(plan),
                 administrator.signer(),
+                keys,
                 folder,
                 socket,
                 roster -> listener.progress("the roster is " + String.join(" ", roster.words())),
@@ -117,6 +123,7 @@ public record Table(Path home, LocalSeats own, Endpoint listen, Clock clock, Lis
   Optional<Fault> relay(Consumer<Endpoint> listening) throws IOException, InterruptedException {
     return run(
         Optional::empty,
+        KeyCheck.NONE,
         () -> {
           throw new IllegalStateException("only a seat confirms the roster");
         },

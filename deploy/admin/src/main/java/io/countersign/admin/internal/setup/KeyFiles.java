@@ -24,7 +24,6 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,8 +78,7 @@ record KeyFiles(RingFolder folder, ProjectFiles files, Listener listener) {
       Octets unused =
           new KeyCertificates(session.access())
               .put(key.name(), published.content(), /* replace= */ false);
-    } else if (published.keys().stream()
-        .noneMatch(one -> Arrays.equals(one.getEncoded(), key.verificationKey().getEncoded()))) {
+    } else if (!published.holds(key.verificationKey())) {
       throw new AdminException(
           Reason.LOCAL,
           "the imported key %s is not the one in %s: correct setup.published in the ring file, or add the right key with 'countersign key add'"

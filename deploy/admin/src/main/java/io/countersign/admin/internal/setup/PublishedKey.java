@@ -5,7 +5,11 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.PublicKeyFile;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
+import io.countersign.deploy.ceremony.internal.KeyCheck;
+import io.countersign.deploy.config.internal.SetupBlock;
 import io.countersign.deploy.config.internal.TextFile;
+import io.countersign.protocol.ceremony.Plan;
+import io.countersign.protocol.ceremony.internal.PlanAccess;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -16,6 +20,7 @@ import java.security.PublicKey;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -52,6 +57,33 @@ public record PublishedKey(Path file, Octets content) {
     } catch (IOException | IllegalArgumentException | CertificateEncodingException bareKey) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * Returns true if a key is in the file, as any key of an OpenPGP certificate or as its only one.
+   */
+  boolean holds(PublicKey key) {
+    return isOpenPgp()
+        ? OpenPgpCertificate.readAll(content.toByteArray()).stream()
+            .anyMatch(one -> !one.find(key).isEmpty())
+        : keys().stream().anyMatch(one -> Arrays.equals(one.getEncoded(), key.getEncoded()));
+  }
+
+  /**
+   * Returns the check that stops a ceremony if a release key that it imports is not in the file.
+   */
+  public KeyCheck check(Plan plan, SetupBlock setup) {
+    List<String> imported =
+        setup.groups().stream()
+            .flatMap(group -> SetupBlock.keyOf(group, PlanAccess.of(plan).policy()).stream())
+            .filter(name -> plan.key(name).existed())
+            .toList();
+    return (name, key) ->
+        !imported.contains(name) || holds(key)
+            ? Optional.empty()
+            : Optional.of(
+                "the imported key %s is not the one in %s: correct its import or setup.published in the ring file"
+                    .formatted(name, file.getFileName()));
   }
 
   /** Returns the keys in the file that sign. */

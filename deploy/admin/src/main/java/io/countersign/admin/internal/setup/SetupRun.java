@@ -38,6 +38,7 @@ import java.util.Optional;
  * interruption.
  *
  * @param connection where the people's connection file is written
+ * @param trying the commands with which people ask and approve on one machine; may be empty
  * @param patience how long each round waits for approvals
  */
 public record SetupRun(
@@ -45,6 +46,7 @@ public record SetupRun(
     ProjectFiles files,
     Path connection,
     Optional<TrialSetup> trial,
+    List<String> trying,
     Duration patience,
     Listener listener) {
   private static final Duration START = Duration.ofMinutes(10);
@@ -91,11 +93,12 @@ public record SetupRun(
   public Outcome run() throws IOException, InterruptedException {
     SetupReview.requirePublisher(files.setup());
     begin();
-    FirstRecord record = new FirstRecord(files.setup());
+    FirstRecord record;
     Map<FormatGroup, String> keys;
     try (Session session = Session.current(folder, listener)) {
       keys = keys(files.setup(), session.ring());
-      record.review(session.ring(), listener);
+      record = FirstRecord.of(files.setup(), session);
+      record.review(session.ring(), List.copyOf(keys.values()), listener);
     }
     Outcome outcome =
         round(
@@ -118,10 +121,16 @@ public record SetupRun(
               "the keys' public files",
               (wait, heard) -> new KeyFiles(folder, files, heard).ask(keys, wait));
       if (outcome == Outcome.DONE) {
+        record.differences(session.ring(), List.copyOf(keys.values())).forEach(this::warn);
+        new KeptFiles(files).differences(session.ring(), keys).forEach(this::warn);
         end(session, current, keys);
       }
     }
     return outcome;
+  }
+
+  private void warn(String line) {
+    listener.progress("warning: " + line);
   }
 
   /** Writes the people's connection file, and waits for the nodes. */
@@ -232,10 +241,15 @@ public record SetupRun(
       steps.add(
           "NO STORE HAS A BACKUP of %s yet: follow 'countersign status'."
               .formatted(String.join(", ", unsaved)));
-    } else if (!isLocal) {
+    } else if (!isLocal && FirstRecord.unsaved(session.ring()).isEmpty()) {
       listener.progress("every node's backup is in its store");
     }
     steps.addAll(files.leftToDo(current, keys));
+    if (!trying.isEmpty()) {
+      steps.add("Put the files into dist, ask here, and approve as two of the people:");
+    } else if (files.setup().ci().isEmpty()) {
+      steps.add("Put the files into dist, and ask: countersign sign --list " + ProjectFiles.LIST);
+    }
     listener.progress(
         "The ring is set up. Its signing list, connection file and public keys are in "
             + files.directory().toAbsolutePath().normalize());
@@ -243,6 +257,7 @@ public record SetupRun(
     for (int i = 0; i < steps.size(); i++) {
       listener.progress("  %d. %s".formatted(i + 1, steps.get(i)));
     }
+    trying.forEach(command -> listener.progress("     " + command));
   }
 
   /** Returns the nodes whose first backup has not been confirmed in time. */

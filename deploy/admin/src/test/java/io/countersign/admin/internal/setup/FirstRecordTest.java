@@ -3,9 +3,13 @@ package io.countersign.admin.internal.setup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.Listener;
 import io.countersign.admin.internal.member.OidcRequester;
 import io.countersign.coordinator.internal.assessment.RecommendedRing;
 import io.countersign.deploy.config.internal.SetupBlock;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Custody;
+import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.internal.custody.ReshareOrder;
@@ -14,6 +18,7 @@ import io.countersign.protocol.testing.MockIssuer;
 import io.countersign.protocol.testing.TestLimits;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,11 +57,100 @@ class FirstRecordTest {
   void addsBackupsAndRemindersOnce() throws Exception {
     people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
     people.upgrade(ring, 6);
-    FirstRecord record = new FirstRecord(setup(List.of("bo", "cy"), Optional.empty()));
+    FirstRecord record = new FirstRecord(setup(List.of("bo", "cy"), Optional.empty()), List.of());
     people.take(ring, record.change(ring, KEYS));
     assertThat(ring.policy().custody().copiesOf("device-1")).hasSize(1);
     assertThat(ring.keys()).allMatch(key -> ReshareOrder.nextRefresh(ring, key).isPresent());
     assertThat(record.change(ring, KEYS).changesNothing()).isTrue();
+  }
+
+  /** Sets the ring up with two custodians, and returns its policies so far. */
+  private List<AccessPolicy> setUpWithBackups() throws Exception {
+    people.take(ring, people.handOver(ring, "ada", "bo", "cy"));
+    people.upgrade(ring, 6);
+    people.take(
+        ring,
+        new FirstRecord(setup(List.of("bo", "cy"), Optional.empty()), List.of())
+            .change(ring, KEYS));
+    return List.of(ring.policy());
+  }
+
+  @Test
+  void removedBackupsAndRemindersAreReportedButNotProposedAgain() throws Exception {
+    FirstRecord record =
+        new FirstRecord(setup(List.of("bo", "cy"), Optional.empty()), setUpWithBackups());
+    assertThat(record.differences(ring, KEYS)).isEmpty();
+    String copy = ring.policy().custody().copiesOf("device-1").get(0).id();
+    people.take(
+        ring,
+        RingChange.of(ring)
+            .custody(
+                all ->
+                    all.withoutCopy(copy)
+                        .with(new Custody.Storage(TestRing.MAIN, Custody.Storage.FILE, 0))));
+    assertThat(record.change(ring, KEYS).changesNothing()).isTrue();
+    assertThat(String.join("\n", record.differences(ring, KEYS)))
+        .contains("backups of device-1 were removed", "refresh main were changed");
+  }
+
+  @Test
+  void aCorrectedScheduleIsProposedAndCorrectedCustodiansAreRefused() throws Exception {
+    List<AccessPolicy> earlier = setUpWithBackups();
+    Duration month = Duration.ofDays(30);
+    FirstRecord record =
+        new FirstRecord(
+            new SetupBlock(
+                List.of("rpm"),
+                "Example",
+                List.of("cy", "bo"),
+                month,
+                Optional.empty(),
+                Optional.empty()),
+            earlier);
+    record.review(ring, KEYS, Listener.SILENT);
+    people.take(ring, record.change(ring, KEYS));
+    assertThat(ring.policy().custody().storage(TestRing.MAIN).refreshEvery())
+        .isEqualTo(month.toSeconds());
+    FirstRecord others = new FirstRecord(setup(List.of("ada", "bo"), Optional.empty()), earlier);
+    assertThatThrownBy(() -> others.review(ring, KEYS, Listener.SILENT))
+        .hasMessageContaining("custodians bo, cy, but setup.custodians names ada, bo");
+  }
+
+  private Optional<OidcRequester> proposed(
+      SetupBlock.CiSystem system, String issuer, String id, List<String> keys) {
+    return new FirstRecord(
+            setup(List.of(), Optional.of(new SetupBlock.Ci(system, "", id, issuer, "", ""))),
+            List.of())
+        .pipeline(ring, keys);
+  }
+
+  @Test
+  void anotherRepositoryIssuerSystemOrKeyIsProposed() throws Exception {
+    MockIssuer mock = new MockIssuer();
+    mock.register(MADE, ring);
+    String issuer = mock.identity().issuer();
+    OidcIdentity first =
+        new OidcIdentity(
+            issuer, mock.identity().keys(), Map.of("repository_id", "4171", "ref", "refs/tags/v*"));
+    people.take(
+        ring,
+        RingChange.of(ring)
+            .policy(
+                all ->
+                    all.with(new AccessPolicy.Requester(MockIssuer.REQUESTER, "", KEYS, first))));
+    SetupBlock.CiSystem github = SetupBlock.CiSystem.GITHUB;
+    assertThat(proposed(github, issuer, "4171", KEYS)).isEmpty();
+    assertThat(proposed(github, issuer, "4711", KEYS).orElseThrow().claims())
+        .containsExactly("ref=refs/tags/v*", "repository_id=4711");
+    assertThat(proposed(github, issuer + "/acme", "4171", KEYS).orElseThrow().issuer())
+        .endsWith("/acme");
+    assertThat(proposed(SetupBlock.CiSystem.GITLAB, issuer, "4171", KEYS).orElseThrow().claims())
+        .containsExactly("project_id=4171", "ref_type=tag", "ref_protected=true");
+    assertThat(proposed(github, issuer, "4171", List.of("code")).orElseThrow().keys())
+        .containsExactly(TestRing.MAIN, "code");
+    assertThat(
+            new FirstRecord(setup(List.of(), Optional.empty()), List.of()).differences(ring, KEYS))
+        .anyMatch(line -> line.contains("repository_id=4171"));
   }
 
   @Test
@@ -66,7 +160,7 @@ class FirstRecordTest {
     people.upgrade(ring, 6);
     people.take(
         ring,
-        new FirstRecord(setup(List.of(), Optional.of(ci(SetupBlock.CiSystem.GITHUB))))
+        new FirstRecord(setup(List.of(), Optional.of(ci(SetupBlock.CiSystem.GITHUB))), List.of())
             .change(ring, KEYS));
     assertThat(ring.revokes(RecommendedRing.CI_REQUESTER)).isTrue();
   }

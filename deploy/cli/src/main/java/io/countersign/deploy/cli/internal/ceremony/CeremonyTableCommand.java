@@ -7,12 +7,14 @@ import io.countersign.admin.internal.ceremony.TablePlan;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.setup.CiLookup;
 import io.countersign.admin.internal.setup.ProjectFiles;
+import io.countersign.admin.internal.setup.PublishedKey;
 import io.countersign.admin.internal.setup.SetupReview;
 import io.countersign.admin.internal.setup.SetupRun;
 import io.countersign.deploy.ceremony.PlanFile;
 import io.countersign.deploy.ceremony.Records;
 import io.countersign.deploy.ceremony.RoomScript;
 import io.countersign.deploy.ceremony.internal.JoinLines;
+import io.countersign.deploy.ceremony.internal.KeyCheck;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.CardOptions;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
@@ -112,10 +114,16 @@ final class CeremonyTableCommand implements Callable<Integer> {
             .map(any -> plan.seats(Role.REQUESTER).get(0).name())
             .filter(one -> !seats.contains(one));
     LocalSeats own = LocalSeats.named(plan, Stream.concat(asking, seats.stream()).toList());
+    Optional<Path> published = setup.flatMap(SetupBlock::published);
+    KeyCheck keys =
+        published.isPresent()
+            ? PublishedKey.read(published.get()).check(plan, setup.orElseThrow())
+            : KeyCheck.NONE;
     Optional<Fault> fault =
         new Table(home, own, at, clock, Console::say)
             .run(
                 new NamedCard(card, roster.isNonInteractive()),
+                keys,
                 roster::person,
                 address -> invite(own, address, isReviewed, setup));
     Console.say("transcript and certificates: " + Records.folder(home, plan));
@@ -159,7 +167,13 @@ final class CeremonyTableCommand implements Callable<Integer> {
     RingFolder folder = RingFolder.of(place.home(), plan.ring());
     return FailureHandler.exit(
             new SetupRun(
-                    folder, files(setup), connection(plan), Optional.empty(), wait, Console::say)
+                    folder,
+                    files(setup),
+                    connection(plan),
+                    Optional.empty(),
+                    List.of(),
+                    wait,
+                    Console::say)
                 .run())
         .code();
   }

@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.ring;
 import io.countersign.admin.internal.ring.FirstPeople;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.config.internal.ConnectionFile;
 import io.countersign.deploy.config.internal.EnrolmentFile;
@@ -45,10 +46,10 @@ final class PeopleOptions {
    *
    * @param byList true if the ring signs releases by a signing list
    */
-  List<String> introduce(Session session, RingOptions options, boolean byList) throws IOException {
+  Introduction introduce(Session session, RingOptions options, boolean byList) throws IOException {
     List<String> lines = new ArrayList<>();
     if (files.isEmpty()) {
-      return lines;
+      return Introduction.NONE;
     }
     for (AccessPolicy.Person person : session.ring().policy().people()) {
       lines.add(
@@ -69,13 +70,28 @@ final class PeopleOptions {
     PrivateFiles.replace(
         connection, ConnectionFile.of(session.ring(), session.config().coordinators()).text());
     String own = card + " " + Shell.line("--connection", connection.toString());
-    lines.add("Ask for a signature, then approve it as two of the people:");
-    lines.add(
-        (byList ? "  countersign sign --list signing.conf --wait 0" : "  countersign sign FILE")
-            + (options.ring().equals(RingOptions.DEFAULT_RING) ? "" : " --ring " + options.ring()));
-    lines.add("  countersign inbox " + own);
-    lines.add("  countersign approve ID " + (byList ? "--document dist " : "") + own);
-    return lines;
+    return new Introduction(
+        lines,
+        List.of(
+            (byList ? "countersign sign --list signing.conf --wait 0" : "countersign sign FILE")
+                + (options.ring().equals(RingOptions.DEFAULT_RING)
+                    ? ""
+                    : " --ring " + options.ring()),
+            "countersign inbox " + own,
+            "countersign approve ID " + (byList ? "--document dist " : "") + own));
+  }
+
+  /** The lines about a new ring's cards, and the commands with which its people try it. */
+  record Introduction(List<String> cards, List<String> commands) {
+    static final Introduction NONE = new Introduction(List.of(), List.of());
+
+    void print() {
+      cards.forEach(Console::say);
+      if (!commands.isEmpty()) {
+        Console.say("Ask for a signature, then approve it as two of the people:");
+        commands.forEach(command -> Console.say("  " + command));
+      }
+    }
   }
 
   FirstPeople settings() {

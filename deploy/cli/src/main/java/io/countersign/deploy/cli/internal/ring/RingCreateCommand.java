@@ -55,7 +55,7 @@ final class RingCreateCommand implements Callable<Integer> {
       RingWarnings.unguarded(session.ring()).ifPresent(Console::say);
       RingWarnings.unattended(session.ring()).ifPresent(Console::say);
       ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
-      people.introduce(session, options, /* byList= */ false).forEach(Console::say);
+      people.introduce(session, options, /* byList= */ false).print();
     }
     return report(ring, "is created");
   }

@@ -161,8 +161,10 @@ public final class UpCommand implements Callable<Integer> {
       RingWarnings.unattended(session.ring()).ifPresent(Console::say);
       ErasingNotice.lines(session.ring(), ring).forEach(Console::say);
       ExpiryNotice.print(session, ring);
-      List<String> next =
-          created ? people.introduce(session, options, project.isPresent()) : List.of();
+      PeopleOptions.Introduction next =
+          created
+              ? people.introduce(session, options, project.isPresent())
+              : PeopleOptions.Introduction.NONE;
       OtherMachines others = OtherMachines.of(ring, session.ring());
       Readiness readiness = new Readiness(session.api()::status, stages::detail, others);
       StatusView status = new RingStart(ring, Console::say).await(readiness::await, wait);
@@ -182,8 +184,13 @@ public final class UpCommand implements Callable<Integer> {
         ImportedCertificates.send(
             session, session.ring().keys().stream().map(Ring.KeySet::name).toList(), Console::say);
       }
-      int exit = project.isPresent() ? setUp(project.get()) : ExitCode.DONE.code();
-      next.forEach(Console::say);
+      int exit = ExitCode.DONE.code();
+      if (project.isPresent()) {
+        next.cards().forEach(Console::say);
+        exit = setUp(project.get(), next.commands());
+      } else {
+        next.print();
+      }
       if (exit == ExitCode.DONE.code()) {
         exit = provideService(created);
       }
@@ -218,7 +225,8 @@ public final class UpCommand implements Callable<Integer> {
     return Optional.of(files);
   }
 
-  private int setUp(ProjectFiles files) throws IOException, InterruptedException {
+  private int setUp(ProjectFiles files, List<String> trying)
+      throws IOException, InterruptedException {
     Optional<TrialSetup> trial =
         Optional.of(TrialCards.of(options.home(), options.ring()))
             .filter(cards -> people.settings().getsTrialCards() && Files.exists(cards.folder()))
@@ -229,6 +237,7 @@ public final class UpCommand implements Callable<Integer> {
                     files,
                     PeopleOptions.connection(options),
                     trial,
+                    trying,
                     wait,
                     Console::say)
                 .run())
