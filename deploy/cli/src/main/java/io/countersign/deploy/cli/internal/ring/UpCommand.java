@@ -73,6 +73,7 @@ public final class UpCommand implements Callable<Integer> {
   private static final List<String> SHAPE =
       List.of(
           "--bits",
+          "--type",
           "--no-dealer",
           "--threshold",
           "--devices",
@@ -125,6 +126,12 @@ public final class UpCommand implements Callable<Integer> {
       description =
           "Run all nodes in one process, which starts faster and needs less memory. Only for trial rings: that process holds every share.")
   private boolean oneProcess;
+
+  @Option(
+      names = "--type",
+      paramLabel = "rsa|ed25519",
+      description = "With --formats: the type of each key that has the choice (default: ed25519).")
+  private Optional<String> type = Optional.empty();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -207,6 +214,10 @@ public final class UpCommand implements Callable<Integer> {
   /** Returns the files of the recommended ring, if that is chosen, after checking its options. */
   private Optional<ProjectFiles> project(RingFolder ring) throws IOException, InterruptedException {
     if (!releases.isChosen()) {
+      if (type.isPresent()) {
+        throw new CommandFailure(
+            ExitCode.LOCAL, "--type is for the recommended ring: add --formats");
+      }
       return Optional.empty();
     }
     if (version.chosen().filter(one -> one != RecommendedRing.VERSION).isPresent()) {
