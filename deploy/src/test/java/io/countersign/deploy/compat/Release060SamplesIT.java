@@ -66,16 +66,8 @@ class Release060SamplesIT {
   static void unpack() throws IOException {
     samples = new Samples("0.6.0", "team", folder);
     ring = samples.ring();
-    // A list's paths start at the working directory, which a test cannot change.
-    for (String name : List.of("finished.conf", "indexes.conf")) {
-      Files.writeString(
-          samples.file(name),
-          samples
-              .text(name)
-              .replaceAll(
-                  "\\b(from|to|evidence|after|certificate) = \"?([\\w/.-]+)\"?",
-                  "$1 = \"" + samples.file("$2") + "\""));
-    }
+    samples.makePathsAbsolute("finished.conf");
+    samples.makePathsAbsolute("indexes.conf");
   }
 
   @AfterAll

@@ -80,6 +80,16 @@ final class Samples implements AutoCloseable {
     return Files.readString(file(name)).strip();
   }
 
+  /** Rewrites a signing list, whose paths start at a working directory that no test can change. */
+  void makePathsAbsolute(String list) throws IOException {
+    Files.writeString(
+        file(list),
+        text(list)
+            .replaceAll(
+                "\\b(from|to|evidence|after|certificate) = \"?([\\w/.-]+)\"?",
+                "$1 = \"" + file("$2") + "\""));
+  }
+
   /** Returns the first object in a PEM file. */
   Octets der(String pem) throws IOException {
     return Octets.of(Base64.getMimeDecoder().decode(text(pem).split("-----", -1)[2]));
