@@ -42,18 +42,7 @@ final class CaDatabase {
   }
 
   Optional<Issuer> findIssuer() throws InterruptedException {
-    Optional<Issuer> issuer = issuerToReplace();
-    issuer.ifPresent(one -> origin().check(one.chain()));
-    return issuer;
-  }
-
-  /** Returns the present chain whoever has signed it, so that an import can replace a false one. */
-  Optional<Issuer> issuerToReplace() throws InterruptedException {
     return issuerAt("chain");
-  }
-
-  ChainOrigin origin() {
-    return new ChainOrigin(ring, key);
   }
 
   Optional<Issuer> formerIssuer(int back) throws InterruptedException {
@@ -136,7 +125,6 @@ final class CaDatabase {
     List<String> chain =
         issuer.chain().stream().map(Der::of).map(Base64.getEncoder()::encodeToString).toList();
     ring.post(path("chain"), Map.of("chain", chain));
-    origin().accept(issuer.chain());
   }
 
   Optional<RevocationList> newestCrl() throws InterruptedException {

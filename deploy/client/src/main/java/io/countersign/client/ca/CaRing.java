@@ -18,11 +18,8 @@ interface CaRing {
   /** Returns the keys in the verified configuration. */
   List<SigningKey> keys();
 
-  /** Returns the keys with the purpose x509, also deleted ones, whose certificates remain. */
-  List<PublicKey> caKeys();
-
-  /** Returns the requester's directory, if it has one. */
-  Optional<Path> directory();
+  /** Returns all keys, since the certificates of one that is deleted or no longer a CA remain. */
+  List<PublicKey> publicKeys();
 
   /** Returns the limits that the devices enforce for a key. */
   AccessPolicy.Limits limits(String key);

@@ -166,7 +166,7 @@ public final class CertificateAuthority implements AutoCloseable {
       throw new IllegalArgumentException(
           "the chain expired at " + next.notAfter() + ": ask the parent for a new one");
     }
-    Optional<Issuer> present = rename ? Optional.empty() : database.issuerToReplace();
+    Optional<Issuer> present = rename ? Optional.empty() : database.findIssuer();
     if (present.isPresent() && !present.get().name().equals(next.name())) {
       throw new IllegalArgumentException(
           "key %s is the CA '%s', and its CRLs would not cover earlier certificates under a new name: have that name certified, or add --rename"
@@ -178,8 +178,7 @@ public final class CertificateAuthority implements AutoCloseable {
 
   /**
    * Returns the key's CA certificate, followed by those of its issuers. Only the coordinator
-   * vouches for those that an outside CA has signed. They are refused if this requester knows the
-   * key with a chain that the ring alone has signed, until it imports them itself.
+   * vouches for those that an outside CA has signed.
    */
   public List<X509Certificate> chain() throws InterruptedException {
     return database.issuer().chain();
@@ -364,7 +363,7 @@ public final class CertificateAuthority implements AutoCloseable {
 
     @Override
     public List<String> chainWarnings(List<X509Certificate> chain) {
-      return database.origin().warning(chain).stream().toList();
+      return new ChainOrigin(ring).warning(chain).stream().toList();
     }
 
     @Override

@@ -59,13 +59,8 @@ final class OwnDrafts implements Drafts {
     }
 
     @Override
-    public List<PublicKey> caKeys() {
-      return RemoteRing.caKeys(ring);
-    }
-
-    @Override
-    public Optional<Path> directory() {
-      return Optional.empty();
+    public List<PublicKey> publicKeys() {
+      return RemoteRing.publicKeys(ring);
     }
 
     @Override

@@ -32,20 +32,12 @@ record RemoteRing(RingAccess access) implements CaRing {
   }
 
   @Override
-  public List<PublicKey> caKeys() {
-    return caKeys(access.ring());
+  public List<PublicKey> publicKeys() {
+    return publicKeys(access.ring());
   }
 
-  static List<PublicKey> caKeys(Ring ring) {
-    return ring.keys().stream()
-        .filter(key -> key.record().purposes().contains("x509"))
-        .<PublicKey>map(Ring.KeySet::verificationKey)
-        .toList();
-  }
-
-  @Override
-  public Optional<Path> directory() {
-    return access.directory();
+  static List<PublicKey> publicKeys(Ring ring) {
+    return ring.keys().stream().<PublicKey>map(Ring.KeySet::verificationKey).toList();
   }
 
   static Stream<Ring.KeySet> signingKeys(Ring ring) {

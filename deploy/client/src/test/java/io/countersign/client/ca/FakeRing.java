@@ -46,9 +46,6 @@ final class FakeRing implements CaRing {
   final List<String> requestKeys = new ArrayList<>();
   boolean approving = true;
 
-  /** The requester's directory. */
-  Optional<Path> directory = Optional.empty();
-
   /** The names of the keys that were deleted. */
   final List<String> deleted = new ArrayList<>();
 
@@ -74,13 +71,8 @@ final class FakeRing implements CaRing {
   }
 
   @Override
-  public List<PublicKey> caKeys() {
+  public List<PublicKey> publicKeys() {
     return SIGNERS.values().stream().<PublicKey>map(one -> one.key().publicKey()).toList();
-  }
-
-  @Override
-  public Optional<Path> directory() {
-    return directory;
   }
 
   @Override

@@ -1,9 +1,7 @@
 package io.countersign.client.ca;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.client.ClientException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.ca.internal.Inventory;
 import io.countersign.client.ca.internal.Searches;
@@ -17,7 +15,6 @@ import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
 import java.time.Duration;
@@ -36,7 +33,6 @@ import org.bouncycastle.asn1.x509.AlgorithmIdentifier;
 import org.bouncycastle.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** The coordinator here changes whatever it can without the ring's keys. */
 class ForgedAnswersIT {
@@ -44,14 +40,12 @@ class ForgedAnswersIT {
   private static final Duration YEAR = Duration.ofDays(365);
   private static final LocalSigner STRANGER = new LocalSigner(3);
 
-  @TempDir private Path directory;
   private final FakeRing ring = new FakeRing();
   private final CertificateAuthority ca = on("ca");
   private X509Certificate root;
 
   @BeforeEach
   void init() throws Exception {
-    ring.directory = Optional.of(directory);
     root = done(ca.init("CN=Root", YEAR, OptionalInt.empty()));
   }
 
@@ -125,25 +119,22 @@ class ForgedAnswersIT {
   }
 
   @Test
-  void aRequesterThatKnowsTheRingsRootTakesAnotherOnlyByItsOwnImport() throws Exception {
+  void everyChainWithACertificateThatTheRingDidNotSignHasAWarning() throws Exception {
     List<X509Certificate> outside = underStranger();
     X509Certificate unsigned = Certificates.preview(root.getTBSCertificate());
     for (List<X509Certificate> forged :
         List.of(outside, List.of(root, outside.get(0), outside.get(1)), List.of(unsigned))) {
       answerWith(forged);
-      assertThatThrownBy(() -> on("ca").chain())
-          .isInstanceOf(ClientException.class)
-          .hasMessageContaining("no key of the ring has signed");
+      assertThat(Searches.of(ca).chainWarnings(on("ca").chain()))
+          .singleElement()
+          .asString()
+          .contains("no key of the ring has signed");
     }
-    answerWith(outside);
-    ca.importChain(outside, /* rename= */ false);
-    assertThat(on("ca").chain()).isEqualTo(outside);
   }
 
   @Test
-  void anotherRequesterIsWarnedOfEachCertificateFromOutside() throws Exception {
+  void theWarningNamesTheOutsideRoot() throws Exception {
     assertThat(Searches.of(ca).chainWarnings(ca.chain())).isEmpty();
-    ring.directory = Optional.empty();
     answerWith(underStranger());
     List<X509Certificate> chain = on("ca").chain();
     assertThat(Searches.of(ca).chainWarnings(chain))
@@ -161,6 +152,7 @@ class ForgedAnswersIT {
                 CertificateOptions.of(Profile.INTERMEDIATE)));
     ring.deleted.add("ca");
     assertThat(on("sub").chain()).isEqualTo(chain);
+    assertThat(Searches.of(ca).chainWarnings(chain)).isEmpty();
   }
 
   /** Returns a stranger's certificate for the root's name and key, and the stranger's root. */

@@ -9,6 +9,7 @@ import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.CertificateOptions;
 import io.countersign.client.ca.CertificateProfile;
 import io.countersign.client.ca.CertificateRequest;
+import io.countersign.client.ca.internal.Searches;
 import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.ssh.SshFiles;
 import io.countersign.deploy.cli.CommandFailure;
@@ -219,6 +220,11 @@ final class CaIssueCommand implements Callable<Integer> {
               target,
               chain -> CertificateText.pem(withChain ? chain : chain.subList(0, 1)));
       result.value().ifPresent(chain -> Console.say(CertificateText.sentence(chain.get(0))));
+      if (withChain) {
+        result
+            .value()
+            .ifPresent(chain -> Searches.of(ca).chainWarnings(chain).forEach(Console::say));
+      }
       return CaSigning.report(
           result, output, options.json(), chain -> CertificateText.fields(chain.get(0)));
     }
