@@ -236,6 +236,11 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
   }
 
   @Override
+  public Optional<String> addition(Path input, Path signed) throws IOException {
+    return SignedBinary.addition(input, signed);
+  }
+
+  @Override
   public List<SignedBytes> signedBytes(Path signature) throws IOException {
     return SignedBinary.signatures(signature).stream().map(StoredSignature::signed).toList();
   }

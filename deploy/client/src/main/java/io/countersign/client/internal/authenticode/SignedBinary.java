@@ -3,16 +3,19 @@ package io.countersign.client.internal.authenticode;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.protocol.internal.text.Printable;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.PublicKey;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import org.bouncycastle.asn1.ASN1Encoding;
+import org.bouncycastle.asn1.ASN1InputStream;
 import org.bouncycastle.asn1.cms.ContentInfo;
 import org.bouncycastle.cms.CMSException;
 import org.bouncycastle.cms.CMSSignedData;
@@ -103,6 +106,32 @@ final class SignedBinary {
     throw !own.isEmpty() && own.stream().allMatch(one -> one.hash().isEmpty())
         ? DetachedSignatures.unsupportedHash()
         : DetachedSignatures.changed();
+  }
+
+  /** As {@link AuthenticodeFormat#addition}. */
+  static Optional<String> addition(Path input, Path signed) throws IOException {
+    if (signatures(signed).size() > signatures(input).size() + 1) {
+      return Optional.of("a further signature");
+    }
+    try (FileBytes before = new FileBytes(input);
+        FileBytes after = new FileBytes(signed)) {
+      return Binary.of(after) instanceof PeImage image && slack(image) > slack(Binary.of(before))
+          ? Optional.of("further bytes in its certificate table")
+          : Optional.empty();
+    }
+  }
+
+  /** Counts the bytes that follow the signatures, apart from the zeros that align each. */
+  private static long slack(Binary binary) throws IOException {
+    long count = 0;
+    for (byte[] entry : binary.signatures()) {
+      ByteArrayInputStream rest = new ByteArrayInputStream(entry);
+      var unused = new ASN1InputStream(rest).readObject();
+      byte[] after = rest.readAllBytes();
+      boolean padding = after.length < Long.BYTES && Arrays.equals(after, new byte[after.length]);
+      count += padding ? 0 : after.length;
+    }
+    return count;
   }
 
   /** Returns a remark on data in an MSI's unused sectors, or the empty string. */

@@ -51,6 +51,14 @@ public interface SignatureFormat {
   }
 
   /**
+   * Describes what a verified signed copy holds besides its input and one signature, in the places
+   * that the format leaves unsigned.
+   */
+  default Optional<String> addition(Path input, Path signed) throws IOException {
+    return Optional.empty();
+  }
+
+  /**
    * The function from a file to the signed bytes, for the signer and for everyone who compares a
    * copy. It uses no clock and no network.
    *

@@ -248,6 +248,11 @@ public final class JarFormat implements SignatureFormat, WithEvidence {
   }
 
   @Override
+  public Optional<String> addition(Path input, Path signed) throws IOException {
+    return JarVerifier.addition(input, signed);
+  }
+
+  @Override
   public List<SignedBytes> signedBytes(Path signature) throws IOException {
     try (Archive archive = Archive.open(signature, false)) {
       return JarVerifier.signedBytes(archive);
