@@ -7,9 +7,9 @@ import { cases, contentOf } from './copy-vectors.js';
 import { PAGES, described, sha256 } from './mock-ring.js';
 
 const { compareCopy } = await import(new URL('core/copy.js', PAGES));
-const { copyIndex, pairCopies } = await import(new URL('core/pairing.js', PAGES));
+const { copyIndex, omittedCopies, pairCopies } = await import(new URL('core/pairing.js', PAGES));
 
-async function judge({ signedPaths, asked, copies }) {
+async function judge({ signedPaths, asked, copies, omitted }) {
   const entries = Object.entries(asked).map(([path, text]) => {
     const entry = { ...described(basename(path), text), content: null };
     const subject = { name: entry.name, size: entry.size, sha256: sha256(text), format: 'raw', parameters: { directory: dirname(path) } };
@@ -17,6 +17,7 @@ async function judge({ signedPaths, asked, copies }) {
   });
   const files = Object.entries(copies).map(([path, text]) => Object.assign(new File([text], basename(path)), { path }));
   const { pairs, ambiguous } = await pairCopies(entries, copyIndex(files));
+  if (omitted) assert.deepEqual(omittedCopies(entries, files), omitted);
   if (pairs.some((pair) => pair?.finding.verdict !== 'matches')) return 'refused';
   return ambiguous.length ? 'ambiguous' : 'matches';
 }

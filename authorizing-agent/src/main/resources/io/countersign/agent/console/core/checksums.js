@@ -40,7 +40,7 @@ export async function checkLists(files, asked, signed, watch) {
     if (lines.length) lists.set(`${file.name}/${text}`, { name: file.name, lines });
   }
   const known = new Set();
-  for await (const file of matching(lists.size ? files : [], signed, watch)) known.add(`${await hashFile(file, 'SHA-256', watch)}/${file.name}`);
+  for await (const file of matching(lists.size ? files : [], signed, watch)) known.add(`${await hashFile(file, 'SHA-256', watch)}/${file.name.normalize()}`);
   return [...lists.values()].map(({ name, lines }) =>
-    ({ name, count: lines.length, unverified: lines.filter((line) => !known.has(`${line.sha256}/${line.name.split('/').at(-1)}`)) }));
+    ({ name, count: lines.length, unverified: lines.filter((line) => !known.has(`${line.sha256}/${line.name.normalize().split('/').at(-1)}`)) }));
 }

@@ -1,4 +1,4 @@
-// Pairs the entries of a batch with the approver's own files, as BatchCopies.java does. An entry with a signed directory is compared
+// Pairs the entries of a batch with the approver's own files, as CopyPairing.java does. An entry with a signed directory is compared
 // only with the file at that path. Any other is compared with the files of its name, each of which stands for only one file.
 import { BAD_DIRECTORY, compareCopy, printable, shortName } from './copy.js';
 import { SIGNATURE_BYTES } from './derive.js';
@@ -41,20 +41,33 @@ export function withChoice(earlier, chosen) {
 export function copyIndex(copies) {
   const sorted = copies.toSorted((one, other) => (placeOf(one) < placeOf(other) ? -1 : 1));
   const byPath = grouped(sorted, placeOf);
-  const [byName, byShortName] = [printable, shortName].map((spell) => grouped(sorted, ({ name }) => spell(name)));
+  const [byName, byShortName] = [printable, shortName].map((spell) => grouped(sorted, ({ name }) => spell(name).normalize()));
   return (entry) => {
     if (hasSignedPath(entry)) return byPath.get(pathOf(entry).normalize()) ?? [];
-    if (entry.subject) return byName.get(entry.subject.name) ?? [];
+    if (entry.subject) return byName.get(entry.subject.name.normalize()) ?? [];
     const { name, format } = fileOf(entry);
-    return [...(byName.get(entry.name) ?? []), ...((format && byShortName.get(name)) || [])];
+    return [...(byName.get(entry.name.normalize()) ?? []), ...((format && byShortName.get(name.normalize())) || [])];
   };
+}
+
+/**
+ * Returns the paths of the copies that no entry names, since matching entries do not show that a release is complete. Hidden files are
+ * left out, as in a signing list. Call it after pairCopies, which hashes the files of one name. @param {Wanted[]} entries @param {Copy[]} copies
+ */
+export function omittedCopies(entries, copies) {
+  const copiesOf = copyIndex(copies);
+  const named = new Set(entries.flatMap((entry) => {
+    const exact = copiesOf(entry).filter((copy) => hashes.get(copy) === (fileOf(entry).sha256 || entry.digest));
+    return exact.length ? exact : copiesOf(entry);
+  }));
+  return copies.filter((copy) => !named.has(copy)).map(placeOf).filter((path) => !`/${path}`.includes('/.')).sort();
 }
 
 /** Names the kind of an entry's signature. A file has one entry of each kind in a batch. @param {Wanted} entry */
 function kindOf(entry) {
   const { name, format, parameters } = fileOf(entry);
   const terms = Object.entries(parameters).filter(([key]) => key !== 'time').sort();
-  return JSON.stringify([name, entry.alg, format, terms, format === 'minisign' && entry.size === SIGNATURE_BYTES]);
+  return JSON.stringify([name.normalize(), entry.alg, format, terms, format === 'minisign' && entry.size === SIGNATURE_BYTES]);
 }
 
 /**
@@ -95,7 +108,7 @@ export async function pairCopies(entries, copiesOf, { signal, onProgress } = {})
     const named = copiesOf(entry);
     if (named.length > 1) {
       for (const copy of named) if (!hashes.has(copy)) hashes.set(copy, await hashFile(copy, 'SHA-256', watch));
-      if (named.some((copy) => hashes.get(copy) !== hashes.get(named[0]))) for (const copy of named) ambiguous.add(copy);
+      if (!hasSignedPath(entry) && named.some((copy) => hashes.get(copy) !== hashes.get(named[0]))) for (const copy of named) ambiguous.add(copy);
     }
     const kind = kindOf(entry);
     const used = taken.get(kind) ?? new Set();

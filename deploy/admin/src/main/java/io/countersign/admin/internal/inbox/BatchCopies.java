@@ -2,8 +2,6 @@ package io.countersign.admin.internal.inbox;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
-import io.countersign.client.internal.PendingRequests;
-import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.deploy.review.internal.CopyComparison;
 import io.countersign.deploy.review.internal.CopyComparison.Verdict;
@@ -18,23 +16,15 @@ import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /** The comparison of the entries of a batch with the approver's files below a directory. */
 final class BatchCopies {
-  private static final int MOST_FILES = 100_000;
-
   private static final int MOST_NAMED = 20;
 
   private BatchCopies() {}
@@ -129,32 +119,5 @@ final class BatchCopies {
 
   private static String label(int slot, SigningRequest entry) {
     return "entry " + (slot + 1) + ", " + SafeText.line(SignedPath.orName(entry));
-  }
-
-  /** Lists the files by name. The requester chose the entries' names, so none is used as a path. */
-  static Map<String, Set<Path>> files(Path directory) throws IOException {
-    Map<String, Set<Path>> byName = new HashMap<>();
-    try (Stream<Path> walk = Files.walk(directory.toRealPath())) {
-      Iterator<Path> paths = walk.iterator();
-      for (int seen = 0; paths.hasNext(); seen++) {
-        if (seen == MOST_FILES) {
-          throw new AdminException(
-              Reason.LOCAL,
-              directory + " holds more than " + MOST_FILES + " files: name a smaller directory");
-        }
-        Path path = paths.next();
-        if (Files.isRegularFile(path)) {
-          for (String name :
-              List.of(String.valueOf(path.getFileName()), DetachedSignatures.shortName(path))) {
-            byName
-                .computeIfAbsent(PendingRequests.printable(name), unused -> new TreeSet<>())
-                .add(path);
-          }
-        }
-      }
-    } catch (UncheckedIOException e) {
-      throw e.getCause();
-    }
-    return byName;
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.inbox;
 
+import io.countersign.admin.internal.file.FileTree;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.formats.KeyFacts;
@@ -46,9 +47,7 @@ final class CopyPairing {
     }
   }
 
-  private final Path top;
-  private final Map<String, Set<Path>> byName;
-  private final Map<String, Path> byPath = new HashMap<>();
+  private final CopyIndex index;
   private final Map<List<String>, Map<String, List<Path>>> byDigest = new HashMap<>();
 
   /** The copies that no entry has matched yet, for each name and way of signing. */
@@ -61,16 +60,14 @@ final class CopyPairing {
   private int failedSearches;
 
   CopyPairing(Path directory) throws IOException {
-    this.top = directory.toRealPath();
-    this.byName = BatchCopies.files(directory);
-    byName.values().forEach(copies -> copies.forEach(copy -> byPath.put(path(copy), copy)));
+    this.index = new CopyIndex(directory);
   }
 
   /** Keeps each entry's exact copies for it, so that the order of the entries does not matter. */
   void reserve(List<SigningRequest> entries) throws IOException {
     for (SigningRequest entry : entries) {
       String name = name(entry);
-      if (SignedPath.of(entry).isEmpty() && byName.getOrDefault(name, Set.of()).size() > 1) {
+      if (SignedPath.of(entry).isEmpty() && index.named(name).size() > 1) {
         Set<Path> taken = claimed.computeIfAbsent(kind(name, entry), first -> new HashSet<>());
         withStatedDigest(name, entry).stream()
             .filter(copy -> !taken.contains(copy))
@@ -86,9 +83,10 @@ final class CopyPairing {
   }
 
   private String name(SigningRequest entry) {
-    return entry.subject() == null && byName.containsKey(entry.name())
-        ? entry.name()
-        : NamedFile.nameOf(entry);
+    return FileTree.name(
+        entry.subject() == null && !index.named(entry.name()).isEmpty()
+            ? entry.name()
+            : NamedFile.nameOf(entry));
   }
 
   /** Returns the comparison with the entry's copy; empty if there is none. Call once per entry. */
@@ -96,10 +94,10 @@ final class CopyPairing {
       throws IOException {
     Optional<String> path = SignedPath.of(entry);
     if (path.isPresent()) {
-      return best(entry, key, content, path.map(byPath::get).stream());
+      return best(entry, key, content, index.at(path.get()).stream());
     }
     String name = name(entry);
-    Set<Path> all = byName.getOrDefault(name, Set.of());
+    Set<Path> all = index.named(name);
     Set<Path> free = unused.computeIfAbsent(kind(name, entry), first -> new LinkedHashSet<>(all));
     List<Path> exact = all.size() > 1 ? withStatedDigest(name, entry) : List.of();
     Stream<Path> candidates =
@@ -131,16 +129,41 @@ final class CopyPairing {
           result.warning(
               "%s could be exchanged unnoticed, because no path is signed%s"
                   .formatted(
-                      SafeText.line(all.stream().map(this::path).collect(Collectors.joining(", "))),
+                      SafeText.line(
+                          all.stream().map(index::path).collect(Collectors.joining(", "))),
                       ADVICE));
     }
     return Optional.of(new Compared(copy, result));
   }
 
+  /**
+   * Returns the paths of the copies that no entry names. Hidden files are left out, as in a list.
+   */
+  List<String> omittedBy(List<SigningRequest> entries) throws IOException {
+    Set<Path> named = new HashSet<>();
+    for (SigningRequest entry : entries) {
+      Optional<String> path = SignedPath.of(entry);
+      String name = name(entry);
+      List<Path> exact =
+          path.isPresent()
+              ? index.at(path.get())
+              : index.named(name).size() > 1 ? withStatedDigest(name, entry) : List.of();
+      for (Path copy : exact.isEmpty() && path.isEmpty() ? index.named(name) : exact) {
+        named.add(copy.resolveSibling("").toRealPath().resolve(copy.getFileName()));
+      }
+    }
+    return index.own().stream()
+        .filter(copy -> !named.contains(copy))
+        .map(index::path)
+        .filter(path -> !("/" + path).contains("/."))
+        .sorted()
+        .toList();
+  }
+
   /** Returns the copies that may match an entry, whether or not they have matched another. */
   List<Path> possible(SigningRequest entry) throws IOException {
     String name = NamedFile.nameOf(entry);
-    Set<Path> all = byName.getOrDefault(name, Set.of());
+    Set<Path> all = index.named(name);
     // Few namesakes are all tried, since a copy that holds its signature has another hash.
     return all.size() > FEW_NAMESAKES && !withStatedDigest(name, entry).isEmpty()
         ? withStatedDigest(name, entry).subList(0, 1)
@@ -151,9 +174,9 @@ final class CopyPairing {
    * Returns advice if the only file of a missing entry's name is at another path, or else nothing.
    */
   String hint(SigningRequest entry) {
-    Set<Path> namesakes = byName.getOrDefault(NamedFile.nameOf(entry), Set.of());
+    Set<Path> namesakes = index.named(NamedFile.nameOf(entry));
     return namesakes.size() == 1
-        ? " (only " + SafeText.line(path(namesakes.iterator().next())) + ")"
+        ? " (only " + SafeText.line(index.path(namesakes.iterator().next())) + ")"
         : "";
   }
 
@@ -195,20 +218,15 @@ final class CopyPairing {
   }
 
   private Map<String, List<Path>> digests(String name, String hash) throws IOException {
-    Map<String, List<Path>> index =
+    Map<String, List<Path>> found =
         byDigest.computeIfAbsent(List.of(name, hash), first -> new HashMap<>());
-    if (index.isEmpty()) {
-      for (Path copy : byName.getOrDefault(name, Set.of())) {
-        index
+    if (found.isEmpty()) {
+      for (Path copy : index.named(name)) {
+        found
             .computeIfAbsent(DocumentDigests.hash(hash, copy).hex(), first -> new ArrayList<>())
             .add(copy);
       }
     }
-    return index;
-  }
-
-  private String path(Path copy) {
-    return SignedPath.composed(
-        top.relativize(copy).toString().replace(top.getFileSystem().getSeparator(), "/"));
+    return found;
   }
 }

@@ -24,6 +24,7 @@ import io.countersign.protocol.testing.UnsignedRequests;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.FileSystem;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -140,7 +141,7 @@ class BatchCopiesTest {
       for (int i = 0; i <= 100_000; i++) {
         Files.write(zip.getPath("f" + i), new byte[0]);
       }
-      assertThatThrownBy(() -> BatchCopies.files(zip.getPath("/")))
+      assertThatThrownBy(() -> new CopyIndex(zip.getPath("/")))
           .hasMessageContaining("name a smaller directory");
     }
   }
@@ -150,14 +151,20 @@ class BatchCopiesTest {
       boolean signedPaths,
       Map<String, String> asked,
       Map<String, String> copies,
-      String verdict) {}
+      String verdict,
+      @Nullable List<String> omitted) {}
 
   @Test
   void pairsFilesAsTheConsoleDoes() throws IOException {
     for (Pairing one :
         new ObjectMapper()
             .readValue(Path.of("../acceptance/web/pairing.json").toFile(), Pairing[].class)) {
-      assertThat(verdict(one.signedPaths(), one.asked(), one.copies()))
+      if (!Charset.forName(System.getProperty("sun.jnu.encoding"))
+          .newEncoder()
+          .canEncode(one.copies().toString())) {
+        continue;
+      }
+      assertThat(verdict(one.signedPaths(), one.asked(), one.copies(), one.omitted()))
           .as(one.label())
           .isEqualTo(one.verdict());
     }
@@ -234,6 +241,15 @@ class BatchCopiesTest {
 
   private String verdict(boolean signedPaths, Map<String, String> asked, Map<String, String> copies)
       throws IOException {
+    return verdict(signedPaths, asked, copies, null);
+  }
+
+  private String verdict(
+      boolean signedPaths,
+      Map<String, String> asked,
+      Map<String, String> copies,
+      @Nullable List<String> omitted)
+      throws IOException {
     Path top = Files.createTempDirectory(folder, "copies");
     for (Map.Entry<String, String> copy : copies.entrySet()) {
       Path file = top.resolve(copy.getKey());
@@ -263,6 +279,11 @@ class BatchCopiesTest {
                   Octets.EMPTY,
                   signedPaths ? subject : null));
         });
+    if (omitted != null) {
+      assertThat(
+              new CopyPairing(top).omittedBy(MAKE.of(Batch.PURPOSE, Batch.of(entries)).entries()))
+          .isEqualTo(omitted);
+    }
     try {
       return BatchCopies.confirm(
                   MADE.ring(),
