@@ -37,11 +37,12 @@ public final class EvidenceFiles {
   /** Reads the evidence of a signature, from a file of its own or from that of its release. */
   public static SplitEvidence readFor(Path file, Path signature) throws IOException {
     byte[] bytes = bytes(file);
-    return checked(
-        () ->
-            EvidenceFile.isOfRelease(bytes)
-                ? entry(ReleaseEvidence.parse(bytes), signature)
-                : SplitEvidence.of(EvidenceFile.parse(bytes)));
+    if (!EvidenceFile.isOfRelease(bytes)) {
+      return checked(() -> SplitEvidence.of(EvidenceFile.parse(bytes)));
+    }
+    ReleaseEvidence release = checked(() -> ReleaseEvidence.parse(bytes));
+    Optional<String> known = new EvidenceIndex(release).pathOf(signature, whole(signature));
+    return checked(() -> known.map(release::get).orElseGet(() -> entry(release, signature)));
   }
 
   /** Returns true if the file starts as the evidence of a whole release does. */
@@ -55,13 +56,13 @@ public final class EvidenceFiles {
   }
 
   /**
-   * Finds the entry by its path, by the longest that ends the signature's, or by a unique file
-   * name.
+   * Finds the entry of a signature that cannot be read, or is not in the release: by its path, by
+   * the longest that ends the signature's, or by a unique file name.
    */
   private static SplitEvidence entry(ReleaseEvidence release, Path signature) {
     String separator = signature.getFileSystem().getSeparator();
     String typed = signature.toString().replace(separator, "/");
-    String whole = signature.toAbsolutePath().normalize().toString().replace(separator, "/");
+    String whole = whole(signature);
     List<String> named =
         release.paths().stream()
             .filter(path -> ("/" + path).endsWith("/" + signature.getFileName()))
@@ -75,10 +76,17 @@ public final class EvidenceFiles {
       throw new AdminException(
           Reason.LOCAL,
           SafeText.line(
-              "the release's evidence has %s signatures named like %s: give the signature the path that it has in the release, such as %s"
+              "the release's evidence has %s signatures named like %s: give the signature the path that it has in the release, such as %s. Replaced evidence is in the directory earlier-releases"
                   .formatted(named.size(), typed, example)));
     }
     return release.get(found.get());
+  }
+
+  private static String whole(Path file) {
+    return file.toAbsolutePath()
+        .normalize()
+        .toString()
+        .replace(file.getFileSystem().getSeparator(), "/");
   }
 
   private static byte[] bytes(Path file) throws IOException {

@@ -6,7 +6,9 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.internal.Use;
 import io.countersign.protocol.evidence.internal.form.ReadsUpTo;
+import io.countersign.protocol.log.LogRecord;
 import io.countersign.protocol.offline.EvidenceFile;
+import io.countersign.protocol.offline.LineStatement;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
@@ -15,6 +17,8 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -31,6 +35,7 @@ public final class ReleaseEvidence {
 
   private static final int VERSION = 1;
   private static final String CHECK = "evidence";
+  private static final String LOG_TYPE = "countersign-log-line+jws";
   private static final int MAX_TEXTS = 100_000;
   private static final int MAX_ENTRY_BYTES = 256 * 1024;
   private static final int MAX_APPROVALS = 1024;
@@ -223,6 +228,18 @@ public final class ReleaseEvidence {
     return new SplitEvidence(
         file.under(new Use(text(entry.batch()), Octets.EMPTY, entry.slot())),
         lists.computeIfAbsent(entry.list(), this::decoded));
+  }
+
+  /** Returns the digest that an entry's log line states for its signature, if it can be read. */
+  synchronized Optional<String> signatureSha256(String path) {
+    try {
+      Jws log =
+          Jws.parse(Objects.requireNonNull(entries.get(path)).log(), LOG_TYPE, MAX_ENTRY_BYTES);
+      String line = Json.read(CHECK, log.payload().toByteArray(), LineStatement.class).line();
+      return Optional.of(LogRecord.ofLine(line).text("signature"));
+    } catch (EvidenceException | IllegalArgumentException damaged) {
+      return Optional.empty();
+    }
   }
 
   private EvidenceFile.Signer unpacked(Signer one) {

@@ -53,8 +53,14 @@ public record SignedRequests(
   /** Returns the latest matches. An empty key or text is no filter. */
   List<HistoryEntry> find(String key, String text, Predicate<HistoryEntry> matches, int most)
       throws InterruptedException {
-    HistoryQuery query =
-        new HistoryQuery(Map.of("key", key, "state", RequestView.SIGNED, "text", text));
+    return inState(RequestView.SIGNED, key, text, matches, most);
+  }
+
+  /** As {@link #find}, for requests in any one state. */
+  List<HistoryEntry> inState(
+      String state, String key, String text, Predicate<HistoryEntry> matches, int most)
+      throws InterruptedException {
+    HistoryQuery query = new HistoryQuery(Map.of("key", key, "state", state, "text", text));
     List<HistoryEntry> found = new ArrayList<>();
     String unused =
         new RequestSearch(query, Long.MAX_VALUE, "", listener)

@@ -1,13 +1,17 @@
 package io.countersign.deploy.cli.internal.sign;
 
+import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.file.DocumentSource;
 import io.countersign.admin.internal.file.OutputFile;
 import io.countersign.admin.internal.file.SignatureOutput;
 import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.lookup.CardDownload;
+import io.countersign.admin.internal.lookup.ReleaseDownload;
 import io.countersign.admin.internal.lookup.SignedRequests;
+import io.countersign.admin.internal.session.Session;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.admin.internal.sign.SignatureDownload;
+import io.countersign.client.ClientException;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.coordinator.RequestView;
@@ -22,6 +26,7 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.session.Outcomes;
 import io.countersign.deploy.cli.internal.terminal.Console;
+import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.config.internal.StateFile;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingState;
@@ -112,7 +117,17 @@ public final class DownloadCommand implements Callable<Integer> {
       return withCard(source, state);
     }
     try (SigningSession session = oidc.openFor(request, options)) {
-      SignatureDownload download = SignatureDownload.of(session, request);
+      SignatureDownload download;
+      try {
+        download = SignatureDownload.of(session, request);
+      } catch (AdminException | ApiException | ClientException e) {
+        if (session instanceof Session own
+            && wroteRelease(
+                new SignedRequests(own.ring(), own.api()::history, own::evidence, Console::say))) {
+          return ExitCode.DONE.code();
+        }
+        throw e;
+      }
       RequestView first = download.first();
       SignatureOutput target = target(source, first.name());
       Reply outcome = download.run(source, target, state, wait);
@@ -136,8 +151,16 @@ public final class DownloadCommand implements Callable<Integer> {
           ExitCode.LOCAL, "a card fetches only requests that are signed already: leave out --wait");
     }
     try (Approver person = ApproverOptions.approver(options, card, oidc.connectionFile())) {
-      CardDownload download =
-          CardDownload.of(SignedRequests.of(person.ring(), person.inbox(), Console::say), request);
+      SignedRequests requests = SignedRequests.of(person.ring(), person.inbox(), Console::say);
+      CardDownload download;
+      try {
+        download = CardDownload.of(requests, request);
+      } catch (AdminException e) {
+        if (wroteRelease(requests)) {
+          return ExitCode.DONE.code();
+        }
+        throw e;
+      }
       SignatureOutput target = target(source, download.name());
       download.write(document, target, state);
       if (options.json()) {
@@ -154,6 +177,38 @@ public final class DownloadCommand implements Callable<Integer> {
       }
       return ExitCode.DONE.code();
     }
+  }
+
+  /** Writes the evidence of the release that the id names, or returns false if it names none. */
+  private boolean wroteRelease(SignedRequests requests) throws IOException, InterruptedException {
+    Optional<ReleaseDownload> found =
+        evidence && document.isEmpty() ? ReleaseDownload.find(requests, request) : Optional.empty();
+    if (found.isEmpty()) {
+      return false;
+    }
+    String release = found.get().release();
+    OutputFile file =
+        OutputFile.of(
+                output.isEmpty() ? OutputFile.derived(release + ".evidence") : output,
+                OutputFile.Existing.forced(force),
+                CommandInputs.of(
+                    options,
+                    Stream.concat(
+                            oidc.inputs(),
+                            isPerson() ? card.files().stream() : Stream.<Path>empty())
+                        .toArray(Path[]::new)))
+            .apartFromJson(options.json());
+    file.writePrivately(found.get().fetch());
+    if (options.json()) {
+      Map<String, Object> result = new LinkedHashMap<>();
+      result.put("exit", ExitCode.DONE.code());
+      result.put("release", release);
+      result.put("evidence", file.toString());
+      Console.json(result);
+    } else if (!file.isStandardOutput()) {
+      Console.print(file.toString());
+    }
+    return true;
   }
 
   private SignatureOutput target(Optional<DocumentSource> source, String requestName)
