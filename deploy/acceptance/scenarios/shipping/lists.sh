@@ -40,7 +40,7 @@ must at pia refuse "$(for_people)" --reason 'not this tag'
 for _ in pending lost; do RUN=72 says 3 'not this tag' "${sign[@]}" --force --wait 0; done
 finished key settings release --no-veto --yes
 
-# A detached signature of a program that the same list changes is a warning, and with signed paths a failure.
+# A detached signature of a program that the same list changes is a warning, and with signed paths a refusal.
 install -D -t programs "$root/deploy/admin/src/test/resources/io/countersign/client/internal/formats/app.exe"
 cat >stale.conf <<END
 from = programs
@@ -49,11 +49,20 @@ END
 says 0 'warning: .*app.exe.sig will not fit' cs sign --list stale.conf --wait "$limit"
 says 0 'do NOT fit the signed copies' cs verify --list stale.conf
 echo 'signed-paths = true' >>stale.conf
+says 1 'nobody is asked: .*app.exe.sig will not fit' cs sign --list stale.conf --force --wait "$limit"
+
+# An input that differs from the approved one only where its format signs nothing is not accepted.
+sed -i 's/, { files = app.exe, key = main }//' stale.conf
 must cs sign --list stale.conf --force --wait "$limit"
-says 6 'app.exe.sig will not fit' cs verify --list stale.conf
+says 0 'does not cover .*app.exe.sig' cs verify --list stale.conf
+cp signed/app.exe programs
+says 6 'app.exe lacks the SHA-256' cs verify --list stale.conf
 
 # The evidence binds a file to its directory.
 echo 'from = dist, signed-paths = true, sign = [ { files = "*/vendor.tar", key = main } ]' >moved.conf
 must cs sign --list moved.conf --wait "$limit"
+moved=$(cut -d' ' -f1 evidence/moved.conf.release)
+must cs request download "$moved" --evidence
+must cs verify dist/arm/vendor.tar signed/arm/vendor.tar.sig --evidence "$moved.evidence"
 for name in dist signed evidence; do mv $name/arm $name/riscv; done
 says 6 'approved under the path arm/vendor.tar' cs verify --list moved.conf

@@ -2,6 +2,7 @@ package io.countersign.deploy.ring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.audit.ArchivedEvidence;
@@ -27,10 +28,13 @@ import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -261,6 +265,57 @@ class ListSigningIT {
     assertThat(POSTS).hasValue(0);
     assertThat(verify(lists.get(0)).release()).isEqualTo(releases.get(0));
     assertThat(verify(lists.get(1)).release()).isEqualTo(releases.get(1));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void aReleaseIsCollectedAndVerifiedWithOtherSpellingsAndNoExceptedFiles(int seed)
+      throws Exception {
+    assumeTrue(System.getProperty("sun.jnu.encoding").equals("UTF-8"));
+    Random random = new Random(seed);
+    String settings = "from = \"DIR/dist\", except = \"*.dll\", one-evidence-file = " + (seed > 2);
+    String rule = "{ files = [\"**/*.txt\", \"*.dll\"], key = main, as = sshsig }";
+    Files.createDirectory(folder.resolve("dist/\u00e9"));
+    for (String name :
+        List.of("vendor.dll", "\u00e9.txt", "f.txt", "\u00e9/\u00e4 b.txt", "\u00e9/b.txt")) {
+      write("dist/" + name, name);
+    }
+    respell(folder, random);
+    hidesEvidence = true;
+    String release = sign(list("signing.conf", settings, rule)).release();
+    hidesEvidence = false;
+    Files.delete(folder.resolve("dist/vendor.dll"));
+    for (int round = 0; round < 3; round++) {
+      respell(folder, random);
+      assertThat(sign(list("signing.conf", settings, rule)).release()).isEqualTo(release);
+      respell(folder, random);
+      ListVerification.Result found = verify(list("signing.conf", settings, rule));
+      assertThat(found.failure()).isEmpty();
+      assertThat(found.uncovered()).isFalse();
+    }
+    write("dist/new.txt", "three");
+    assertThatThrownBy(() -> sign(list("signing.conf", settings, rule)))
+        .hasMessageContaining("'*.dll' matches no file");
+  }
+
+  private static void respell(Path top, Random random) throws IOException {
+    try (Stream<Path> all = Files.walk(top)) {
+      for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
+        Normalizer.Form form = random.nextBoolean() ? Normalizer.Form.NFC : Normalizer.Form.NFD;
+        Files.move(
+            file, file.resolveSibling(Normalizer.normalize(file.getFileName().toString(), form)));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a.txt.sig", "a.txt.asc", "x/a.txt.sig"})
+  void aRenamedSignatureIsFoundInTheOneFile(String name) throws Exception {
+    sign(inOneFile());
+    Path signature = folder.resolve("signed/" + name);
+    Path renamed = Files.copy(signature, folder.resolve("My.App.sig"));
+    assertThat(EvidenceFiles.readFor(oneFile(), renamed))
+        .isEqualTo(EvidenceFiles.readRelease(oneFile()).get(name));
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.countersign.admin.internal.sign;
 
 import io.countersign.admin.internal.file.EvidenceFiles;
-import io.countersign.admin.internal.file.ReleaseEvidence;
+import io.countersign.admin.internal.file.EvidenceIndex;
 import io.countersign.admin.internal.file.SplitEvidence;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param folder the list's directory {@code evidence}, or one of {@link EarlierEvidence#folders}
  */
-record ListEvidence(SigningList list, Path folder, Optional<ReleaseEvidence> release) {
+record ListEvidence(SigningList list, Path folder, Optional<EvidenceIndex> release) {
   /** Opens the form that the list names, or the other if only that is there. */
   static ListEvidence open(ListedFiles files, Path folder) throws IOException {
     SigningList list = files.list();
@@ -25,7 +25,9 @@ record ListEvidence(SigningList list, Path folder, Optional<ReleaseEvidence> rel
                 || files.all().stream()
                     .noneMatch(item -> Files.exists(earlier.place(folder, item.evidence()))));
     return new ListEvidence(
-        list, folder, one ? Optional.of(EvidenceFiles.readRelease(file)) : Optional.empty());
+        list,
+        folder,
+        one ? Optional.of(new EvidenceIndex(EvidenceFiles.readRelease(file))) : Optional.empty());
   }
 
   static Path releaseFile(SigningList list) {
@@ -51,7 +53,7 @@ record ListEvidence(SigningList list, Path folder, Optional<ReleaseEvidence> rel
 
   SplitEvidence of(ListedFiles.Item item) throws IOException {
     return release.isPresent()
-        ? EvidenceFiles.checked(() -> release.get().get(path(list, item)))
+        ? release.get().get(path(list, item), item.result(), ListedFiles.portable(item.input()))
         : EvidenceFiles.readFor(file(item), item.result());
   }
 }

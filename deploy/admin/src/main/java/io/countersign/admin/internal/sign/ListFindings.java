@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.sign;
 
+import io.countersign.admin.internal.file.FileTree;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.formats.FormatSigning;
 import java.io.IOException;
@@ -10,7 +11,10 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,12 +24,14 @@ import java.util.stream.Stream;
  */
 public final class ListFindings {
   private static final int EXAMPLES = 3;
+  private static final int MOST_NAMED = 20;
   static final String WARNING = "warning: ";
 
   private final ListedFiles files;
   private final SigningList list;
   private final Map<SigningList.Rule, List<ListedFiles.Item>> byRule;
   private final UnlistedFiles unlisted;
+  private final UnlistedFiles foreign;
   private final List<StaleFiles.Stale> stale;
 
   public ListFindings(ListedFiles files) throws IOException {
@@ -33,12 +39,47 @@ public final class ListFindings {
     list = files.list();
     byRule = grouped(files.all().stream(), ListedFiles.Item::rule);
     unlisted = UnlistedFiles.of(files);
+    foreign = UnlistedFiles.amongResults(files);
     stale = new StaleFiles(files).among(unlisted.paths());
   }
 
   /** Returns the reasons for which other tools would reject the published release. */
   public List<String> rejections() {
-    return stale(/* published= */ true);
+    return stale(severity -> severity != StaleFiles.Severity.HARMLESS);
+  }
+
+  /** Returns the rejections for which {@code verify --list} is sure to fail. */
+  List<String> certainRejections() {
+    return stale(severity -> list.signedPaths() && severity == StaleFiles.Severity.LISTED);
+  }
+
+  /** Returns the number of files among the results that the list does not write. */
+  int foreignResults() {
+    return foreign.paths().size();
+  }
+
+  /**
+   * Returns a warning for each format that could sign inside further files.
+   *
+   * @param authenticode true if the ring has a key for it, even if no rule names that format
+   */
+  List<String> missedEmbedding(boolean authenticode) throws IOException {
+    Set<String> formats = new TreeSet<>(authenticode ? Set.of("authenticode") : Set.of());
+    list.rules().stream()
+        .filter(SigningList.Rule::embeds)
+        .forEach(rule -> formats.add(rule.formatName()));
+    List<String> found = new ArrayList<>();
+    for (String format : formats) {
+      List<Path> missed = EmbeddableFiles.missedBy(files, format, unlisted.paths());
+      if (!missed.isEmpty()) {
+        found.add(
+            WARNING
+                + list.about(
+                    "no signature will be inside %s: add them to a rule with 'as = %s', or to its 'except' if that is intended"
+                        .formatted(some(missed, MOST_NAMED), format)));
+      }
+    }
+    return found;
   }
 
   /** Returns the findings for a signed release, apart from the {@link #rejections}. */
@@ -54,6 +95,7 @@ public final class ListFindings {
   List<String> beforeSigning(boolean force) throws IOException {
     List<String> found = new ArrayList<>(rejections());
     found.addAll(ambiguousNames());
+    found.addAll(linkedFolders());
     // A job that only collects may lack the files that are left out.
     if (!Files.exists(list.pending())) {
       found.addAll(idleExceptions());
@@ -64,16 +106,16 @@ public final class ListFindings {
 
   private List<String> lines(List<String> further) {
     return Stream.concat(
-            Stream.of(further, stale(/* published= */ false), patterns())
+            Stream.of(further, stale(StaleFiles.Severity.HARMLESS::equals), patterns(), foreign())
                 .flatMap(List::stream)
                 .map(WARNING::concat),
             counts().stream())
         .toList();
   }
 
-  private List<String> stale(boolean published) {
+  private List<String> stale(Predicate<StaleFiles.Severity> wanted) {
     return grouped(
-            stale.stream().filter(one -> one.published() == published), StaleFiles.Stale::line)
+            stale.stream().filter(one -> wanted.test(one.severity())), StaleFiles.Stale::line)
         .values()
         .stream()
         .map(this::describe)
@@ -91,6 +133,33 @@ public final class ListFindings {
                 some(same.stream().map(one -> one.copy().input()).distinct().toList()),
                 some(same.stream().map(one -> one.copy().rule().line()).distinct().toList()),
                 "'" + list.to() + "'"));
+  }
+
+  private List<String> foreign() {
+    return foreign.paths().isEmpty()
+        ? List.of()
+        : List.of(
+            list.about(
+                "this release does not cover %s: remove from '%s' what you do not mean to publish"
+                    .formatted(some(foreign.paths(), MOST_NAMED), list.to())));
+  }
+
+  private List<String> linkedFolders() {
+    Set<Path> links = new TreeSet<>();
+    for (ListedFiles.Item item : files.all()) {
+      for (Path above = list.below(item.input()).getParent();
+          above != null;
+          above = above.getParent()) {
+        links.add(list.from().resolve(above));
+      }
+    }
+    links.removeIf(folder -> !Files.isSymbolicLink(folder));
+    return links.isEmpty()
+        ? List.of()
+        : List.of(
+            list.about(
+                "a browser may not follow the link %s: approvers in the console need a copy in its place"
+                    .formatted(some(links))));
   }
 
   private List<ListPattern> exceptions() {
@@ -111,11 +180,15 @@ public final class ListFindings {
   }
 
   private List<String> idleExceptions() throws IOException {
+    FileTree tree = new FileTree();
     List<String> found = new ArrayList<>();
     for (ListPattern one : exceptions()) {
       found.addAll(
           idle(
-              one, one.search(/* withHidden= */ true).stream().map(list.from()::resolve).toList()));
+              one,
+              one.search(tree, /* withHidden= */ true).stream()
+                  .map(list.from()::resolve)
+                  .toList()));
     }
     return found;
   }
@@ -138,7 +211,9 @@ public final class ListFindings {
 
   private List<String> ambiguousNames() {
     List<Path> same =
-        grouped(files.all().stream().map(ListedFiles.Item::input).distinct(), Path::getFileName)
+        grouped(
+                files.all().stream().map(ListedFiles.Item::input).distinct(),
+                input -> FileTree.name(String.valueOf(input.getFileName())))
             .values()
             .stream()
             .filter(paths -> paths.size() > 1)
@@ -212,7 +287,11 @@ public final class ListFindings {
   }
 
   private static String some(Collection<?> all) {
-    return all.stream().limit(EXAMPLES).map(String::valueOf).collect(Collectors.joining(", "))
-        + (all.size() > EXAMPLES ? " and " + (all.size() - EXAMPLES) + " more" : "");
+    return some(all, EXAMPLES);
+  }
+
+  private static String some(Collection<?> all, int most) {
+    return all.stream().limit(most).map(String::valueOf).collect(Collectors.joining(", "))
+        + (all.size() > most ? " and " + (all.size() - most) + " more" : "");
   }
 }

@@ -2,65 +2,83 @@ package io.countersign.admin.internal.sign;
 
 import static io.countersign.admin.internal.sign.ListedFiles.absolute;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.file.FileTree;
+import io.countersign.protocol.internal.subject.SignedPath;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
+import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.regex.PatternSyntaxException;
-import java.util.stream.Stream;
 
-/** A pattern of a {@link SigningList}, for paths below its directory {@code from}. */
+/**
+ * A pattern of a {@link SigningList}, for paths below its directory {@code from}. Both are compared
+ * with composed accents, so a list means the same files on every system.
+ */
 final class ListPattern {
   static final int MOST_SEARCHED = 100_000;
-  private static final Pattern SPECIAL = Pattern.compile("[*?\\[{\\\\]");
-
-  /** An escaped character, a character class, or a sign that delimits alternatives. */
-  private static final Pattern TOKEN = Pattern.compile("\\\\.|\\[[^]]*+]|[{,}]");
+  private static final Pattern SPECIAL = Pattern.compile("[*?\\[\\\\]");
 
   private final SigningList list;
   private final String typed;
   private final int line;
-  private final Path start;
-  private final Path base;
-  private final List<String> segments;
-  private final String glob;
-  private final PathMatcher matcher;
+  private final List<Glob> globs = new ArrayList<>();
+
+  /**
+   * One expansion of the braces.
+   *
+   * @param start the leading directories that are named without wildcards
+   * @param segments the rest, which {@code matcher} matches
+   */
+  private record Glob(
+      Path start, List<String> segments, PathMatcher matcher, List<Braces.Choice> choices) {
+    boolean matches(Path relative) {
+      String text = SignedPath.composed(relative.toString());
+      Path path = text.equals(relative.toString()) ? relative : Path.of(text);
+      return start.toString().isEmpty()
+          ? matcher.matches(path)
+          : path.startsWith(start) && matcher.matches(start.relativize(path));
+    }
+  }
 
   private ListPattern(SigningList list, String typed, int line) {
     this.list = list;
     this.typed = typed;
     this.line = line;
-    String pattern = typed.replaceFirst("^(\\./)++", "");
-    List<String> all = List.of(pattern.split("/", -1));
-    if (pattern.startsWith("/") || all.contains("..")) {
-      throw list.mistake(line, "'" + typed + "' leaves the directory 'from': change that instead");
-    }
-    List<String> fixed =
-        all.stream().limit(all.size() - 1L).takeWhile(one -> !SPECIAL.matcher(one).find()).toList();
-    segments = all.subList(fixed.size(), all.size());
-    glob = String.join("/", segments);
     try {
-      start = Path.of(String.join("/", fixed));
-      base = absolute(list.from().resolve(start));
-      matcher = compile(base, glob);
-    } catch (PatternSyntaxException | InvalidPathException e) {
+      Braces.expand(SignedPath.composed(typed)).forEach(one -> globs.add(compile(one)));
+    } catch (IllegalArgumentException e) {
       throw list.mistake(line, "'" + typed + "' is not a pattern: check its brackets and braces");
     }
   }
 
-  private static PathMatcher compile(Path base, String glob) {
+  private Glob compile(Braces.Expansion one) {
+    List<String> all = new ArrayList<>(List.of(one.glob().split("/", -1)));
+    if (one.glob().startsWith("/") || all.contains("..")) {
+      throw list.mistake(line, "'" + typed + "' leaves the directory 'from': change that instead");
+    }
+    all.subList(0, all.size() - 1).removeIf(step -> step.isEmpty() || step.equals("."));
+    List<String> fixed =
+        all.stream()
+            .limit(all.size() - 1L)
+            .takeWhile(step -> !SPECIAL.matcher(step).find())
+            .toList();
+    List<String> segments = all.subList(fixed.size(), all.size());
     // Unlike a shell's, Java's **/ needs at least one directory.
-    return base.getFileSystem().getPathMatcher("glob:" + glob.replace("**/", "{**/,}"));
+    String glob = String.join("/", segments).replace("**/", "{**/,}");
+    return new Glob(
+        Path.of(String.join("/", fixed)),
+        segments,
+        list.from().getFileSystem().getPathMatcher("glob:" + glob),
+        one.choices());
   }
 
   /** Compiles patterns, which are given with their lines. */
@@ -75,49 +93,27 @@ final class ListPattern {
   }
 
   boolean matches(Path file) {
-    return matches(matcher, file);
-  }
-
-  private boolean matches(PathMatcher form, Path file) {
-    Path whole = absolute(file);
-    return whole.startsWith(base) && form.matches(base.relativize(whole));
+    Path relative = list.below(file);
+    return globs.stream().anyMatch(glob -> glob.matches(relative));
   }
 
   /** Returns the alternatives in braces with which the pattern matches none of the files. */
   List<String> unusedAlternatives(List<Path> files) {
-    List<String> unused = new ArrayList<>();
-    List<Integer> marks = new ArrayList<>();
-    Matcher token = TOKEN.matcher(glob);
-    while (token.find()) {
-      if (token.group().equals("{") || (!marks.isEmpty() && token.group().length() == 1)) {
-        marks.add(token.start());
-      }
-      if (token.group().equals("}")) {
-        for (int i = 1; i < marks.size(); i++) {
-          String one = glob.substring(marks.get(i - 1) + 1, marks.get(i));
-          PathMatcher only =
-              compile(
-                  base, glob.substring(0, marks.get(0) + 1) + one + glob.substring(token.start()));
-          if (files.stream().noneMatch(file -> matches(only, file))) {
-            unused.add(one);
-          }
-        }
-        marks.clear();
-      }
-    }
-    return unused;
+    List<Path> relative = files.stream().map(list::below).toList();
+    Set<Braces.Choice> unused = new LinkedHashSet<>();
+    globs.forEach(glob -> unused.addAll(glob.choices()));
+    globs.stream()
+        .filter(glob -> relative.stream().anyMatch(glob::matches))
+        .forEach(glob -> glob.choices().forEach(unused::remove));
+    return unused.stream().map(Braces.Choice::text).toList();
   }
 
-  /** As {@link #search}, but finds at least one file. */
-  List<Path> require() throws IOException {
-    List<Path> found = search(/* withHidden= */ false);
-    if (found.isEmpty()) {
-      throw list.mistake(
-          line,
-          "'%s' matches no file in %s: correct the pattern, or put the files there"
-              .formatted(typed, absolute(list.from())));
-    }
-    return found;
+  /** Returns the failure for a pattern that must match a file, and does not. */
+  AdminException unmatched() {
+    return list.mistake(
+        line,
+        "'%s' matches no file in %s: correct the pattern, or put the files there"
+            .formatted(typed, absolute(list.from())));
   }
 
   /**
@@ -125,30 +121,46 @@ final class ListPattern {
    *
    * @param withHidden false to skip names that begin with a dot, unless the pattern has one
    */
-  List<Path> search(boolean withHidden) throws IOException {
-    boolean hidden = withHidden || segments.stream().anyMatch(one -> one.startsWith("."));
+  List<Path> search(FileTree tree, boolean withHidden) throws IOException {
+    Path top = absolute(list.from());
+    Set<Path> found = new LinkedHashSet<>();
+    for (Glob glob : globs) {
+      boolean hidden = withHidden || glob.segments().stream().anyMatch(one -> one.startsWith("."));
+      List<Path> bases =
+          glob.start().toString().isEmpty()
+              ? List.of()
+              : tree.find(top, FileTree.path(glob.start()));
+      // A file system that ignores case also finds a directory that its listing spells otherwise.
+      for (Path base : bases.isEmpty() ? List.of(top.resolve(glob.start())) : bases) {
+        search(tree, glob, base, hidden).forEach(file -> found.add(top.relativize(file)));
+      }
+    }
+    return List.copyOf(found);
+  }
+
+  private List<Path> search(FileTree tree, Glob glob, Path base, boolean hidden)
+      throws IOException {
     List<Path> own = list.ownFolders();
+    boolean anyDepth = glob.segments().stream().anyMatch(one -> one.contains("**"));
     List<Path> found = new ArrayList<>();
-    Deque<Path> folders = new ArrayDeque<>(Stream.of(base).filter(Files::isDirectory).toList());
+    Deque<Path> folders = new ArrayDeque<>(List.of(base));
     int searched = 0;
     while (!folders.isEmpty()) {
-      try (DirectoryStream<Path> children = Files.newDirectoryStream(folders.pop())) {
-        for (Path child : children) {
-          if (++searched > MOST_SEARCHED) {
-            throw list.mistake(line, base + " has over 100,000 files: name a smaller directory");
+      for (Path child :
+          tree.children(folders.pop()).values().stream().flatMap(List::stream).toList()) {
+        if (++searched > MOST_SEARCHED) {
+          throw list.mistake(line, base + " has over 100,000 files: name a smaller directory");
+        }
+        if ((!hidden && String.valueOf(child.getFileName()).startsWith("."))
+            || own.stream().anyMatch(child::startsWith)) {
+          continue;
+        }
+        if (Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
+          if (anyDepth || base.relativize(child).getNameCount() < glob.segments().size()) {
+            folders.push(child);
           }
-          if ((!hidden && String.valueOf(child.getFileName()).startsWith("."))
-              || own.stream().anyMatch(child::startsWith)) {
-            continue;
-          }
-          Path below = base.relativize(child);
-          if (Files.isDirectory(child, LinkOption.NOFOLLOW_LINKS)) {
-            if (glob.contains("**") || below.getNameCount() < segments.size()) {
-              folders.push(child);
-            }
-          } else if (matcher.matches(below) && !Files.isDirectory(child)) {
-            found.add(start.resolve(below));
-          }
+        } else if (glob.matches(list.below(child)) && !Files.isDirectory(child)) {
+          found.add(child);
         }
       }
     }

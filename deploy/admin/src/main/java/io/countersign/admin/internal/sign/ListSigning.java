@@ -24,6 +24,7 @@ import io.countersign.deploy.client.ApiException;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.internal.record.TrustAnchor;
+import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.function.UnaryOperator;
 
 /**
  * Signs all files of a {@link SigningList} as one release. The first call asks for approval; the
@@ -116,6 +118,9 @@ public final class ListSigning {
     if (finished.isPresent()) {
       return finished.get();
     }
+    if (!Files.exists(files.list().pending()) && (force || !hasReceipt(after))) {
+      jobs.requireAskable();
+    }
     List<OutputFile> receipts = files.list().receipt().outputs();
     List<ReleaseRequests.Part> parts = new ArrayList<>();
     files
@@ -138,7 +143,7 @@ public final class ListSigning {
       evidence.finish();
     }
     if (written == files.all().size()) {
-      String line = receipt(release.id(), after) + "\n";
+      String line = receipt(release.id(), after, SignedPath::composed) + "\n";
       for (OutputFile receipt : receipts) {
         receipt.write(Octets.of(line.getBytes(StandardCharsets.UTF_8)));
       }
@@ -157,21 +162,27 @@ public final class ListSigning {
   }
 
   /** Returns the release's id, then a digest of what it was made from. */
-  private String receipt(String release, String after) throws IOException {
-    String inputs = ListedJobs.digest(jobs.digests(files.all()));
+  private String receipt(String release, String after, UnaryOperator<String> spelling)
+      throws IOException {
+    String inputs = ListedJobs.digest(jobs.digests(files.all(), spelling));
     return release + " " + ListedJobs.digest(Map.of("inputs", inputs, "after", after));
+  }
+
+  /** Returns true if a release of these inputs was finished. Release 0.7.0 composed no accents. */
+  private boolean hasReceipt(String after) throws IOException {
+    String receipt = files.list().receipt().read();
+    String id = receipt.split(" ", 2)[0];
+    return !receipt.isEmpty()
+        && (receipt.equals(receipt(id, after, SignedPath::composed))
+            || receipt.equals(receipt(id, after, UnaryOperator.identity())));
   }
 
   /** Returns the release that an earlier run has collected, if all of it still verifies. */
   private Optional<Result> finished(String after) throws IOException, InterruptedException {
-    String receipt = files.list().receipt().read();
-    String id = receipt.split(" ", 2)[0];
-    if (force
-        || receipt.isEmpty()
-        || Files.exists(files.list().pending())
-        || !receipt.equals(receipt(id, after))) {
+    if (force || Files.exists(files.list().pending()) || !hasReceipt(after)) {
       return Optional.empty();
     }
+    String id = files.list().receipt().release(files.list());
     ListVerification.Result found = verification().signatures();
     if (found.failure().isPresent() || !found.release().equals(id)) {
       return Optional.empty();

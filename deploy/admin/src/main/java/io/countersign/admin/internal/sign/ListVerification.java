@@ -3,11 +3,13 @@ package io.countersign.admin.internal.sign;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.EvidenceRecords;
+import io.countersign.admin.internal.file.FileTree;
 import io.countersign.admin.internal.file.SplitEvidence;
 import io.countersign.admin.internal.file.VerificationException;
 import io.countersign.admin.internal.file.VerificationException.Kind;
 import io.countersign.client.FormatException;
-import io.countersign.client.internal.PendingRequests;
+import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.deploy.review.internal.SafeText;
@@ -18,6 +20,7 @@ import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
 import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.internal.record.TrustAnchor;
+import io.countersign.protocol.internal.subject.NamedFile;
 import io.countersign.protocol.internal.subject.SignedPath;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.offline.EvidenceReport;
@@ -25,11 +28,14 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.text.Normalizer;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -50,6 +56,7 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
    * @param failure that of the first file, or else of the whole; empty if all is good
    * @param findings the printable lines of {@link ListFindings}, rejections first
    * @param stale true if a signature, checksum or index does not fit a signed copy
+   * @param uncovered true if a file or a part of one is there that nobody approved
    * @param evidence the directory from which the evidence was read
    */
   public record Result(
@@ -58,13 +65,14 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
       Optional<AdminException> failure,
       List<String> findings,
       boolean stale,
+      boolean uncovered,
       Path evidence) {
     Result(
         List<Checked> files,
         List<SignedRequest> batches,
         Optional<AdminException> failure,
         Path evidence) {
-      this(files, batches, failure, List.of(), false, evidence);
+      this(files, batches, failure, List.of(), false, false, evidence);
     }
 
     /** Returns the release's id; empty after a failure. */
@@ -79,8 +87,11 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
   public Result run() throws IOException {
     Result signed = signatures();
     ListFindings findings = new ListFindings(files);
-    List<String> rejections = findings.rejections();
+    List<String> rejections = new ArrayList<>(findings.rejections());
     boolean stale = !rejections.isEmpty();
+    List<String> unapproved = unapproved(signed.files());
+    rejections.addAll(unapproved);
+    boolean uncovered = !unapproved.isEmpty() || findings.foreignResults() > 0;
     // A list without signed paths may be that of an earlier release, whose jobs must keep passing.
     boolean strict = files.list().signedPaths();
     List<String> lines =
@@ -88,14 +99,57 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
                 rejections.stream().map(line -> strict ? line : ListFindings.WARNING + line),
                 findings.warnings().stream())
             .toList();
-    if (signed.failure().isPresent() || !stale || !strict) {
+    if (signed.failure().isPresent() || rejections.isEmpty() || !strict) {
       return new Result(
-          signed.files(), signed.batches(), signed.failure(), lines, stale, signed.evidence());
+          signed.files(),
+          signed.batches(),
+          signed.failure(),
+          lines,
+          stale,
+          uncovered,
+          signed.evidence());
     }
     AdminException rejected =
         new VerificationException(Kind.ALTERED, "NOT ACCEPTED: " + String.join("; ", rejections));
     return new Result(
-        signed.files(), List.of(), Optional.of(rejected), lines, stale, signed.evidence());
+        signed.files(),
+        List.of(),
+        Optional.of(rejected),
+        lines,
+        stale,
+        uncovered,
+        signed.evidence());
+  }
+
+  /** Names the files with good signatures that were changed where their format signs nothing. */
+  private List<String> unapproved(List<Checked> all) throws IOException {
+    List<String> found = new ArrayList<>();
+    for (Checked one : all) {
+      ListedFiles.Item item = one.item();
+      if (one.verdict().failure().isPresent() || item.rule().format().isEmpty()) {
+        continue;
+      }
+      SignatureFormat format = FormatSigning.checked(item.rule().format().get());
+      Optional<String> change =
+          !format.coversEveryByte()
+                  && request(one).subject() != null
+                  && !one.verdict().fileConfirmed()
+              ? Optional.of(
+                  item.input()
+                      + " lacks the SHA-256 that was approved, so it and its result may hold bytes that nobody approved: restore it, or sign it again")
+              : format
+                  .addition(item.input(), item.result())
+                  .map(
+                      what ->
+                          "%s has %s, which nobody approved: collect it again with --force"
+                              .formatted(item.result(), what));
+      change.ifPresent(what -> found.add(files.list().at(item.rule().line(), what)));
+    }
+    return found;
+  }
+
+  private static SigningRequest request(Checked good) {
+    return good.verdict().evidence().orElseThrow().findings().request();
   }
 
   /** Checks the signatures against the latest evidence, or else that of an earlier release. */
@@ -246,7 +300,7 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
     if (subject != null || rule.format().isEmpty()) {
       String approved = subject == null ? request.name() : subject.name();
       require(
-          approved.equals(PendingRequests.printable(String.valueOf(item.input().getFileName()))),
+          FileTree.name(approved).equals(FileTree.name(String.valueOf(item.input().getFileName()))),
           Kind.ALTERED,
           "it was approved under the name " + approved);
     }
@@ -280,9 +334,9 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
               .map(JobFacts::unverified)
               .filter(parent -> ReleasePart.of(parent.request()).isPresent());
       require(batch.isPresent(), Kind.ALTERED, items.get(0).result() + " is part of no release");
-      for (int slot = 0; slot < items.size(); slot++) {
-        requirePlace(checked.next(), batch.orElseThrow(), items, slot);
-      }
+      List<Checked> own = items.stream().map(item -> checked.next()).toList();
+      own.forEach(one -> requireOf(one, batch.orElseThrow(), items));
+      requirePlaces(own);
       batches.add(batch.orElseThrow());
     }
     int count = ReleasePart.of(batches.get(0).request()).orElseThrow().count();
@@ -297,8 +351,7 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
     }
   }
 
-  private static void requirePlace(
-      Checked one, SignedRequest batch, List<ListedFiles.Item> items, int slot) {
+  private static void requireOf(Checked one, SignedRequest batch, List<ListedFiles.Item> items) {
     Optional<EvidenceReport.Cover> cover =
         one.verdict()
             .evidence()
@@ -313,10 +366,49 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
         Kind.INCOMPLETE,
         "the release has %s signatures of key %s, and the list finds only %s: restore the other inputs"
             .formatted(cover.orElseThrow().count(), batch.request().key(), items.size()));
-    require(
-        cover.orElseThrow().number() == slot + 1,
-        Kind.ALTERED,
-        one.item().result() + " has another place in the release: a file was moved or copied");
+  }
+
+  /**
+   * Requires each file in its place in the batch, which reveals a move even without a signed path.
+   * Release 0.7.0 sorted a batch by the paths as the requester's disk spelled them.
+   */
+  private static void requirePlaces(List<Checked> all) {
+    Optional<Checked> moved = misplaced(all);
+    if (moved.isPresent()
+        && Stream.of(Normalizer.Form.NFC, Normalizer.Form.NFD)
+            .map(form -> Comparator.comparing((Checked one) -> asAsked(one, form)))
+            .allMatch(order -> misplaced(all.stream().sorted(order).toList()).isPresent())) {
+      require(
+          false,
+          Kind.ALTERED,
+          moved.get().item().result()
+              + " has another place in the release: a file was moved or copied");
+    }
+  }
+
+  private static Optional<Checked> misplaced(List<Checked> all) {
+    return IntStream.range(0, all.size())
+        .filter(
+            slot ->
+                all.get(slot)
+                        .verdict()
+                        .evidence()
+                        .flatMap(EvidenceReport::cover)
+                        .orElseThrow()
+                        .number()
+                    != slot + 1)
+        .mapToObj(all::get)
+        .findFirst();
+  }
+
+  /** Returns a result's path with the name that was approved, in a directory of this form. */
+  private static String asAsked(Checked one, Normalizer.Form form) {
+    Path result = one.item().result();
+    String approved = NamedFile.nameOf(request(one));
+    return Normalizer.normalize(ListedFiles.portable(result.resolveSibling("")), form)
+        + "/"
+        + SignedPath.composed(String.valueOf(result.getFileName()))
+            .replace(SignedPath.composed(approved), approved);
   }
 
   private static void require(boolean holds, Kind kind, String otherwise) {

@@ -1,9 +1,13 @@
 package io.countersign.admin.internal.sign;
 
+import io.countersign.admin.AdminException;
+import io.countersign.admin.internal.file.FileTree;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.internal.policy.ReleasePart;
+import io.countersign.protocol.internal.subject.SignedPath;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,6 +15,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -21,8 +26,11 @@ import java.util.function.UnaryOperator;
  * The files that the patterns of a {@link SigningList} match, with their output paths.
  *
  * @param byKey in the order of the release's batches and of their entries, on every machine
+ * @param unmatched the failure for a pattern without a file, where {@code except} may be the cause.
+ *     It stops only a new request, since those who collect or verify need no excepted files
  */
-public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey) {
+public record ListedFiles(
+    SigningList list, SortedMap<String, List<Item>> byKey, Optional<AdminException> unmatched) {
   /** One signature. */
   public record Item(SigningList.Rule rule, Path input, Path result, Path evidence) {}
 
@@ -32,11 +40,23 @@ public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey)
    * @throws AdminException that names the line of a pattern without a file, or of a conflict
    */
   public static ListedFiles of(SigningList list) throws IOException {
+    FileTree tree = new FileTree();
+    List<AdminException> unmatched = new ArrayList<>();
     List<Item> matched = new ArrayList<>();
     for (SigningList.Rule rule : list.rules()) {
       Set<Path> found = new TreeSet<>();
       for (ListPattern pattern : ListPattern.all(list, rule.patterns())) {
-        found.addAll(pattern.require());
+        List<Path> some = pattern.search(tree, /* withHidden= */ false);
+        if (some.isEmpty()) {
+          unmatched.add(pattern.unmatched());
+          if (list.except().isEmpty() && rule.except().isEmpty()) {
+            throw pattern.unmatched();
+          }
+        }
+        found.addAll(some);
+      }
+      if (found.isEmpty()) {
+        throw unmatched.get(unmatched.size() - rule.patterns().size());
       }
       for (Map<String, Integer> except : List.of(list.except(), rule.except())) {
         for (ListPattern pattern : ListPattern.all(list, except)) {
@@ -47,7 +67,9 @@ public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey)
         throw list.mistake(
             rule.line(), "'except' leaves the rule no file: narrow it, or remove the rule");
       }
-      found.forEach(relative -> matched.add(item(list, rule, relative)));
+      for (Path relative : found) {
+        matched.add(item(list, tree, rule, relative));
+      }
     }
     Set<Path> written = written(list, matched);
     matched.removeIf(one -> written.contains(absolute(one.input)));
@@ -56,8 +78,11 @@ public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey)
         throw list.mistake(rule.line(), "the rule matches only results: use a second round");
       }
     }
-    matched.sort(Comparator.comparing(one -> portable(one.result)));
-    return new ListedFiles(list, grouped(list, matched));
+    matched.sort(
+        Comparator.comparing((Item one) -> composed(one.result))
+            .thenComparing(one -> portable(one.result)));
+    requireNoneInside(list, matched);
+    return new ListedFiles(list, grouped(list, matched), unmatched.stream().findFirst());
   }
 
   public List<Item> all() {
@@ -84,6 +109,29 @@ public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey)
     return path.toString().replace(path.getFileSystem().getSeparator(), "/");
   }
 
+  /** As {@link #portable}, with composed accents. */
+  static String composed(Path path) {
+    return SignedPath.composed(portable(path));
+  }
+
+  /**
+   * Refuses an output that another one needs as its directory, which would show only at writing.
+   */
+  private static void requireNoneInside(SigningList list, List<Item> items) {
+    Set<Path> written = written(list, items);
+    for (Item one : items) {
+      for (Path output : List.of(one.result, ListEvidenceWriter.destination(list, one))) {
+        for (Path above = output.getParent(); above != null; above = above.getParent()) {
+          if (written.contains(absolute(above)) && !Files.isDirectory(above)) {
+            throw list.mistake(
+                one.rule.line(),
+                above + " would be both a file and a directory: rename an input, or set 'result'");
+          }
+        }
+      }
+    }
+  }
+
   private static SortedMap<String, List<Item>> grouped(SigningList list, List<Item> items) {
     SortedMap<String, List<Item>> byKey = new TreeMap<>();
     Map<Path, Item> byResult = new HashMap<>();
@@ -107,7 +155,14 @@ public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey)
     return byKey;
   }
 
-  private static Item item(SigningList list, SigningList.Rule rule, Path relative) {
+  private static Item item(SigningList list, FileTree tree, SigningList.Rule rule, Path relative)
+      throws IOException {
+    if (!hasReadableName(relative)) {
+      throw list.mistake(
+          rule.line(),
+          list.from().resolve(relative)
+              + " has a name that is not in this system's encoding: rename it, or use a UTF-8 locale");
+    }
     UnaryOperator<String> naming = SignatureTargets.naming(rule.format(), /* apart= */ true);
     String name = String.valueOf(relative.getFileName());
     Path result =
@@ -115,12 +170,15 @@ public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey)
             rule.result()
                 .map(form -> form.replace(SigningList.NAME, name))
                 .orElseGet(() -> naming.apply(name)));
+    Path evidence = Path.of(result + ".evidence");
+    // Inputs that differ only in their spelling must keep their results apart.
+    boolean twins = tree.find(absolute(list.from()), FileTree.path(relative)).size() > 1;
     Item item =
         new Item(
             rule,
             list.from().resolve(relative),
-            list.to().resolve(result),
-            list.evidence().resolve(result + ".evidence"));
+            twins ? list.to().resolve(result) : tree.spelled(list.to(), result),
+            twins ? list.evidence().resolve(evidence) : tree.spelled(list.evidence(), evidence));
     if (!Files.isRegularFile(item.input)) {
       throw list.mistake(rule.line(), item.input + " is not a regular file: narrow the pattern");
     }
@@ -130,6 +188,14 @@ public record ListedFiles(SigningList list, SortedMap<String, List<Item>> byKey)
           "the signed copy would replace " + item.input + ": set 'to' to another directory");
     }
     return item;
+  }
+
+  private static boolean hasReadableName(Path path) {
+    try {
+      return Path.of(path.toString()).equals(path);
+    } catch (InvalidPathException e) {
+      return false;
+    }
   }
 
   static Path absolute(Path path) {

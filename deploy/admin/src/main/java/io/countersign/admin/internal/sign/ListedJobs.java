@@ -24,6 +24,8 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.evidence.internal.limits.FileLimits;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.evidence.internal.request.RequesterRights;
 import io.countersign.protocol.internal.policy.LimitRule;
 import io.countersign.protocol.internal.policy.SigningRule;
@@ -44,6 +46,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /**
  * Prepares each file of a {@link SigningList} for signing, before approvers are asked. Every
@@ -55,6 +58,7 @@ final class ListedJobs {
 
   private final SigningSession session;
   private final ListedFiles files;
+  private final ListFindings findings;
   private final Map<ListedFiles.Item, FileJob> jobs = new HashMap<>();
   private final Map<SigningList.Rule, Signer> signers = new HashMap<>();
   private final Set<Optional<String>> authorities = new HashSet<>();
@@ -82,12 +86,33 @@ final class ListedJobs {
                   "'signed-paths' needs requests that describe their files, which this ring does not take yet: upgrade and start all of its nodes, or remove the setting"));
     }
     try {
-      new ListFindings(files).beforeSigning(force).forEach(session.listener()::progress);
+      findings = new ListFindings(files);
+      findings.beforeSigning(force).forEach(session.listener()::progress);
+      findings.missedEmbedding(hasCodeSigningKey()).forEach(session.listener()::progress);
     } catch (IOException e) {
       throw new AdminException(Reason.LOCAL, files.list().about(Causes.of(e)));
     }
     for (ListedFiles.Item item : files.all()) {
       at(item, () -> jobs.put(item, job(item, target(item, force, inputs))));
+    }
+  }
+
+  private boolean hasCodeSigningKey() {
+    Ring ring = session.ring();
+    return ring.keys().stream()
+        .filter(key -> !key.deleted())
+        .flatMap(key -> FileLimits.of(ring.policy().limits(key.name())).stream())
+        .anyMatch(limits -> limits.group() == FormatGroup.CMS);
+  }
+
+  /** Refuses a new release that cannot be whole, or that {@code verify --list} must reject. */
+  void requireAskable() {
+    if (files.unmatched().isPresent()) {
+      throw files.unmatched().get();
+    }
+    List<String> certain = findings.certainRejections();
+    if (!certain.isEmpty()) {
+      throw new AdminException(Reason.LOCAL, "nobody is asked: " + String.join("; ", certain));
     }
   }
 
@@ -228,15 +253,24 @@ final class ListedJobs {
 
   /** Returns, by input, a digest of the file and of the rules that match it. */
   Map<String, String> digests(List<ListedFiles.Item> items) throws IOException {
+    return digests(items, SignedPath::composed);
+  }
+
+  /**
+   * @param spelling gives a path the form that is stored
+   */
+  Map<String, String> digests(List<ListedFiles.Item> items, UnaryOperator<String> spelling)
+      throws IOException {
     Map<String, String> all = new TreeMap<>();
     for (ListedFiles.Item item : items) {
       Map<String, String> subject = new HashMap<>(of(item).subject());
       // The names of the results decide the order of a batch's entries.
       item.rule().result().ifPresent(name -> subject.put("result", name));
       if (files.list().signedPaths()) {
-        subject.put(SignedPath.DIRECTORY, files.directory(item));
+        subject.put(SignedPath.DIRECTORY, spelling.apply(files.directory(item)));
       }
-      all.merge(ListedFiles.portable(item.input()), digest(subject), String::concat);
+      all.merge(
+          spelling.apply(ListedFiles.portable(item.input())), digest(subject), String::concat);
     }
     return all;
   }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds signatures, checksums and indexes of the unsigned form of a file that a list changes. */
@@ -21,6 +22,9 @@ final class StaleFiles {
   private static final Pattern SIGNATURE =
       Pattern.compile("(?i)\\.(asc|sig|sign|gpg|p7s|jws|minisig|tsr|sigstore(\\.json)?)$");
   private static final Pattern CHECKSUM = Pattern.compile("(?i)\\.(md5|sha\\d+)(sum)?$");
+
+  /** These hold digests of a file's blocks, for differential downloads, and none of the whole. */
+  private static final Pattern BLOCK_MAP = Pattern.compile("(?i)\\.(blockmap|zsync|torrent)$");
 
   private final ListedFiles files;
   private final Map<Path, ListedFiles.Item> changed = new LinkedHashMap<>();
@@ -34,9 +38,17 @@ final class StaleFiles {
    * A file that does not fit a signed copy.
    *
    * @param line of the rule that makes or signs the file, or else of the rule that makes the copy
-   * @param published false if nothing shows that the file belongs to the release
    */
-  record Stale(Path file, int line, ListedFiles.Item copy, boolean published) {}
+  record Stale(Path file, int line, ListedFiles.Item copy, Severity severity) {}
+
+  enum Severity {
+    /** The list makes or signs the file, so nothing can correct it after the approval. */
+    LISTED,
+    /** The file belongs to the release, and can be made again. */
+    PUBLISHED,
+    /** Nothing shows that the file belongs to the release, or its readers can do without it. */
+    HARMLESS
+  }
 
   StaleFiles(ListedFiles files) throws IOException {
     this.files = files;
@@ -67,10 +79,17 @@ final class StaleFiles {
       int line = item.rule().line();
       ListedFiles.Item copy = changed.get(absolute(item.input()));
       if (copy != null && !item.rule().embeds()) {
-        found.add(new Stale(item.result(), line, copy, true));
+        found.add(new Stale(item.result(), line, copy, Severity.LISTED));
       } else if (copy == null && seen.add(item.input())) {
         described(item.input(), item.input())
-            .ifPresent(one -> found.add(new Stale(item.input(), line, one, true)));
+            .ifPresent(
+                one ->
+                    found.add(
+                        new Stale(
+                            item.input(),
+                            line,
+                            one,
+                            unlessBlockMap(item.input(), Severity.LISTED))));
       }
     }
     for (Path file : others) {
@@ -81,10 +100,23 @@ final class StaleFiles {
           replaced || owner(file, SIGNATURE).or(() -> owner(file, CHECKSUM)).isPresent();
       if (Files.isRegularFile(file) && Files.isReadable(file) && Files.isReadable(content)) {
         described(file, content)
-            .ifPresent(one -> found.add(new Stale(content, one.rule().line(), one, published)));
+            .ifPresent(
+                one ->
+                    found.add(
+                        new Stale(
+                            content,
+                            one.rule().line(),
+                            one,
+                            unlessBlockMap(
+                                file, published ? Severity.PUBLISHED : Severity.HARMLESS))));
       }
     }
     return found;
+  }
+
+  /** An updater downloads the whole file if its block map does not fit. */
+  private static Severity unlessBlockMap(Path file, Severity otherwise) {
+    return owner(file, BLOCK_MAP).isPresent() ? Severity.HARMLESS : otherwise;
   }
 
   /**
@@ -93,7 +125,7 @@ final class StaleFiles {
    * @param content the file, or the one that is published in its place
    */
   private Optional<ListedFiles.Item> described(Path file, Path content) throws IOException {
-    Optional<Path> byName = owner(file, SIGNATURE);
+    Optional<Path> byName = owner(file, SIGNATURE).or(() -> owner(file, BLOCK_MAP));
     if (absolute(file).endsWith("repodata/repomd.xml")) {
       // Its list of packages is usually packed in a form that Java cannot read.
       byName = Optional.ofNullable(packages.get(absolute(file.resolveSibling(".."))));
@@ -107,9 +139,10 @@ final class StaleFiles {
 
   /** Returns the file whose name this one has before such a suffix. */
   private static Optional<Path> owner(Path file, Pattern suffix) {
-    Path owner = Path.of(suffix.matcher(absolute(file).toString()).replaceFirst(""));
-    return Optional.of(owner)
-        .filter(one -> !one.equals(absolute(file)) && Files.isRegularFile(one));
+    return Optional.of(suffix.matcher(absolute(file).toString()))
+        .filter(Matcher::find)
+        .map(name -> Path.of(name.replaceFirst("")))
+        .filter(Files::isRegularFile);
   }
 
   private static boolean hasSameContent(Path one, Path other) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.admin.AdminException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
@@ -112,6 +113,8 @@ class SigningListTest {
           { files = 'a.rpm', key = a }                     | double quotation marks
           { files = "a-${TAG}", key = a }                  | is not expanded
           { files = "[a", key = a }                        | is not a pattern
+          { files = "{a,{b}", key = a }                    | is not a pattern
+          { files = "{a.rpm,../*}", key = a }              | leaves the directory
           { files = "../*", key = a }                      | leaves the directory
           { files = app.tar, key = b }                     | also the result of line 3
           { files = a.rpm, key = a, as = rpm }             | would replace
@@ -250,6 +253,91 @@ class SigningListTest {
     Files.writeString(folder.resolve("dist/build.log"), hex("SHA-256", "a.rpm"));
     assertThat(findings(COPY).rejections()).isEmpty();
     assertThat(findings(COPY).warnings()).first().asString().contains("warning: ", "build.log");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {**/b.rpm,**/*.tar}   | app.tar x/y/b.rpm
+          {x/{a,y/b},a}.rpm     | a.rpm x/a.rpm x/y/b.rpm
+          {,x/}a.rpm            | a.rpm x/a.rpm
+          x/{,y}/*.rpm          | x/a.rpm x/y/b.rpm
+          {.hidden,a}.rpm       | .hidden.rpm a.rpm
+          """)
+  void bracesExpandAsInAShell(String pattern, String names) throws IOException {
+    assertThat(results("out", "{ files = \"" + pattern + "\", key = a }"))
+        .map(result -> result.replaceAll("^out/|\\.sig$", ""))
+        .containsExactly(names.split(" "));
+  }
+
+  @Test
+  void aResultThatAnotherNeedsAsItsDirectoryIsRefused() throws IOException {
+    create("app.tar.sig/inner");
+    assertThatThrownBy(() -> results("out", "{ files = \"**\", key = a }"))
+        .hasMessageContaining("both a file and a directory");
+  }
+
+  @Test
+  void noResultIsWrittenThroughALinkedDirectory() throws IOException {
+    Path out = Files.createDirectory(folder.resolve("out"));
+    Files.createSymbolicLink(out.resolve("x"), folder.resolve("dist"));
+    assertThatThrownBy(() -> ListedJobs.output(out, out.resolve("x/new/a.sig"), true, List.of()))
+        .hasMessageContaining("is a symbolic link");
+    assertThat(folder.resolve("dist/new")).doesNotExist();
+  }
+
+  @Test
+  void whatTheListDoesNotWriteIsNamedAmongTheResults() throws IOException {
+    create("../out/x/a.rpm.sig", "../out/x/old.sig", "../out/extra.exe");
+    assertThat(findings("{ files = x/a.rpm, key = a }").warnings())
+        .filteredOn(line -> line.contains("does not cover"))
+        .singleElement()
+        .asString()
+        .contains("old.sig", "extra.exe")
+        .doesNotContain("a.rpm.sig");
+  }
+
+  @Test
+  void anOutdatedBlockMapWarnsUntilItIsMadeAgain() throws IOException {
+    create("a.rpm.blockmap");
+    ListFindings signed = findings(COPY + "{ files = a.rpm.blockmap, key = a }");
+    assertThat(signed.rejections()).isEmpty();
+    assertThat(signed.warnings()).anyMatch(line -> line.contains("a.rpm.blockmap will not fit"));
+    assertThat(findings(COPY).warnings()).anyMatch(line -> line.contains("will not fit"));
+    create("../out/a.rpm.blockmap");
+    assertThat(findings(COPY).warnings()).noneMatch(line -> line.contains("will not fit"));
+  }
+
+  @Test
+  void onlyAStaleFileOfTheListItselfIsSureToBeRejected() throws Exception {
+    String paths = "], signed-paths = true, console = [";
+    Files.writeString(folder.resolve("dist/a.rpm.sha1"), hex("SHA-1", "a.rpm"));
+    String signed = COPY + "{ files = a.rpm.sha1, key = a }";
+    assertThat(findings(signed + paths).certainRejections()).hasSize(1);
+    assertThat(findings(signed).certainRejections()).isEmpty();
+    assertThat(findings(COPY + paths).certainRejections()).isEmpty();
+  }
+
+  @Test
+  void aProgramWithoutASignatureInsideIsNamed() throws IOException {
+    for (String name : List.of("a.exe", "SETUP.EXE", "core.Dll", "vendor.dll", "left.sys")) {
+      try (InputStream in =
+          getClass().getResourceAsStream("/io/countersign/client/internal/formats/app.exe")) {
+        Files.copy(in, folder.resolve("dist/" + name));
+      }
+    }
+    create("text.dll");
+    String detached = "{ files = \"*\", except = [a.exe, left.sys], key = a }\n";
+    String inside = "{ files = \"*.exe\", except = vendor.dll, as = authenticode, key = a }";
+    assertThat(findings(detached + inside).missedEmbedding(false))
+        .singleElement()
+        .asString()
+        .contains("warning: ", "SETUP.EXE", "core.Dll", "left.sys")
+        .doesNotContain("a.exe", "vendor.dll", "text.dll");
+    assertThat(findings(detached).missedEmbedding(false)).isEmpty();
+    assertThat(findings(detached).missedEmbedding(true)).hasSize(1);
   }
 
   @Test

@@ -120,7 +120,9 @@ final class ListReport {
     String caveat =
         found.stale()
             ? " for its input, but some files do NOT fit the signed copies: see the warnings"
-            : "";
+            : found.uncovered()
+                ? ", but it does NOT cover all that is there: see the warnings"
+                : "";
     String detail =
         bad > 0
             ? "NOT ACCEPTED: " + bad + " of " + verdicts.size() + " signatures failed"
