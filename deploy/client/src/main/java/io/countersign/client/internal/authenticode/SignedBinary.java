@@ -3,19 +3,16 @@ package io.countersign.client.internal.authenticode;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.protocol.internal.text.Printable;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.PublicKey;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import org.bouncycastle.asn1.ASN1Encoding;
-import org.bouncycastle.asn1.ASN1InputStream;
 import org.bouncycastle.asn1.cms.ContentInfo;
 import org.bouncycastle.cms.CMSException;
 import org.bouncycastle.cms.CMSSignedData;
@@ -108,30 +105,11 @@ final class SignedBinary {
         : DetachedSignatures.changed();
   }
 
-  /** As {@link AuthenticodeFormat#addition}. */
+  /** As {@link AuthenticodeFormat#addition}. Verifying has refused other data in the table. */
   static Optional<String> addition(Path input, Path signed) throws IOException {
-    if (signatures(signed).size() > signatures(input).size() + 1) {
-      return Optional.of("a further signature");
-    }
-    try (FileBytes before = new FileBytes(input);
-        FileBytes after = new FileBytes(signed)) {
-      return Binary.of(after) instanceof PeImage image && slack(image) > slack(Binary.of(before))
-          ? Optional.of("further bytes in its certificate table")
-          : Optional.empty();
-    }
-  }
-
-  /** Counts the bytes that follow the signatures, apart from the zeros that align each. */
-  private static long slack(Binary binary) throws IOException {
-    long count = 0;
-    for (byte[] entry : binary.signatures()) {
-      ByteArrayInputStream rest = new ByteArrayInputStream(entry);
-      var unused = new ASN1InputStream(rest).readObject();
-      byte[] after = rest.readAllBytes();
-      boolean padding = after.length < Long.BYTES && Arrays.equals(after, new byte[after.length]);
-      count += padding ? 0 : after.length;
-    }
-    return count;
+    return signatures(signed).size() > signatures(input).size() + 1
+        ? Optional.of("a further signature")
+        : Optional.empty();
   }
 
   /** Returns a remark on data in an MSI's unused sectors, or the empty string. */
