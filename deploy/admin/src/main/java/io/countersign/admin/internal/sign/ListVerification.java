@@ -141,7 +141,7 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
                   .addition(item.input(), item.result())
                   .map(
                       what ->
-                          "%s has %s, which nobody approved: collect it again with --force"
+                          "%s has %s, which nobody approved: restore it, or sign it again"
                               .formatted(item.result(), what));
       change.ifPresent(what -> found.add(files.list().at(item.rule().line(), what)));
     }
