@@ -83,10 +83,13 @@ public record ShortSheet(Headline headline, List<Sheet> batches, List<String> re
       return "%d of %d files match your copies. Read the other %d below."
           .formatted(matched, files, files - matched);
     }
-    return "%s, by %s. --full shows each entry."
+    return "%s, by %s. %s"
         .formatted(
             files == 1 ? "The file matches your copy" : "All " + files + " files match your copies",
-            batches.stream().allMatch(batch -> summary(batch).byPath()) ? "path" : "name");
+            batches.stream().allMatch(batch -> summary(batch).byPath()) ? "path" : "name",
+            total(one -> one.exceptions().size()) > 0
+                ? "More is signed: read it below."
+                : "--full shows each entry.");
   }
 
   private static List<String> exceptions(Sheet batch) {
