@@ -1,7 +1,7 @@
 package io.countersign.protocol.log;
 
 import io.countersign.protocol.internal.io.ChannelScope;
-import io.countersign.protocol.internal.io.LockFile;
+import io.countersign.protocol.internal.io.OpenLockFile;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,9 +18,9 @@ import java.nio.file.StandardOpenOption;
 public final class FolderLock implements Closeable {
   private static final int PID_OCTETS = 20;
 
-  private final LockFile lock;
+  private final OpenLockFile lock;
 
-  private FolderLock(LockFile lock) {
+  private FolderLock(OpenLockFile lock) {
     this.lock = lock;
   }
 
@@ -33,8 +33,8 @@ public final class FolderLock implements Closeable {
    */
   public static FolderLock acquire(Path file) throws IOException {
     String self = Long.toString(ProcessHandle.current().pid());
-    LockFile lock =
-        LockFile.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)
+    OpenLockFile lock =
+        OpenLockFile.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)
             .orElseThrow(() -> inUse(file, self));
     boolean locked = false;
     try {

@@ -47,7 +47,8 @@ public final class BlockedRequests implements Extension {
   }
 
   /**
-   * An unlock request may wait for its turn, and one that only queues for a slot misses nothing.
+   * Returns true for an approved request whose view names an obstacle. A pause or a rule is no such
+   * obstacle, and an unlock request may have to wait for its resharing.
    */
   private static boolean isBlocked(RequestState stored, RequestView view, QuorumView quorumView) {
     boolean approved =

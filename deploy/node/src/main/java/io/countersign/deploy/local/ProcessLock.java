@@ -1,6 +1,6 @@
 package io.countersign.deploy.local;
 
-import io.countersign.protocol.internal.io.LockFile;
+import io.countersign.protocol.internal.io.OpenLockFile;
 import java.io.IOException;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -12,15 +12,15 @@ import java.util.Optional;
  * however the process ends. The file is never deleted, because that would admit a second holder.
  */
 public final class ProcessLock implements AutoCloseable {
-  private final LockFile lock;
+  private final OpenLockFile lock;
 
-  private ProcessLock(LockFile lock) {
+  private ProcessLock(OpenLockFile lock) {
     this.lock = lock;
   }
 
   /** Takes the lock, or returns empty if it is held, even by this process. */
   public static Optional<ProcessLock> tryAcquire(Path file) throws IOException {
-    Optional<LockFile> lock = LockFile.open(file);
+    Optional<OpenLockFile> lock = OpenLockFile.open(file);
     boolean locked = false;
     try {
       locked = lock.isPresent() && lock.get().tryLock();
@@ -39,7 +39,7 @@ public final class ProcessLock implements AutoCloseable {
    */
   public static ProcessLock acquire(Path file, Runnable waiting) throws IOException {
     String heldHere = file + " is held by this process already";
-    LockFile lock = LockFile.open(file).orElseThrow(() -> new IOException(heldHere));
+    OpenLockFile lock = OpenLockFile.open(file).orElseThrow(() -> new IOException(heldHere));
     boolean locked = false;
     try {
       if (!lock.tryLock()) {

@@ -22,14 +22,14 @@ import java.util.Set;
  * process's lock when it closes any descriptor of the file, so a second attempt in the same process
  * must be refused without opening it. Thread-safe.
  */
-public final class LockFile implements Channel {
+public final class OpenLockFile implements Channel {
   /** The open files by their identity, which is the same under every name of a file. */
-  private static final Map<Object, LockFile> OPEN = new HashMap<>();
+  private static final Map<Object, OpenLockFile> OPEN = new HashMap<>();
 
   private final Object identity;
   private final FileChannel channel;
 
-  private LockFile(Object identity, FileChannel channel) {
+  private OpenLockFile(Object identity, FileChannel channel) {
     this.identity = identity;
     this.channel = channel;
   }
@@ -39,7 +39,7 @@ public final class LockFile implements Channel {
    *
    * @return empty if this process has it open already
    */
-  public static Optional<LockFile> open(Path file, OpenOption... further) throws IOException {
+  public static Optional<OpenLockFile> open(Path file, OpenOption... further) throws IOException {
     Set<OpenOption> options = new HashSet<>(List.of(further));
     options.addAll(List.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE));
     synchronized (OPEN) {
@@ -48,7 +48,7 @@ public final class LockFile implements Channel {
       }
       FileChannel channel = FileChannel.open(file, options, FileAccess.privateFile(file));
       try {
-        LockFile opened = new LockFile(identity(file), channel);
+        OpenLockFile opened = new OpenLockFile(identity(file), channel);
         OPEN.put(opened.identity, opened);
         return Optional.of(opened);
       } catch (IOException e) {

@@ -13,7 +13,8 @@ import java.util.function.Consumer;
 
 /**
  * The holds that threat rules began since the device last armed, recovered from its audit log. The
- * guard's mark lacks a hold if the device stopped before that file was written. Not thread-safe.
+ * guard's saved state, its {@link Mark}, lacks a hold if the device stopped before that was
+ * written. Not thread-safe.
  */
 public final class LoggedHolds implements Consumer<LogRecord> {
   /** The field of a threat's entry that has the length of its hold. */
@@ -32,14 +33,16 @@ public final class LoggedHolds implements Consumer<LogRecord> {
   }
 
   /**
-   * Returns the longest hold that remains, of these and the mark's. Time is counted from the mark,
-   * because the log has only the wall clock, which can be set.
+   * Returns the longest time that is left of any hold, logged or saved. A logged hold is treated as
+   * if the mark had it, because the log has only the wall clock, which can be set. No hold has more
+   * left than its length.
    */
   public Duration remaining(Mark mark, Reading now) {
     Duration longest = mark.heldAt(now);
     for (Map.Entry<Duration, Instant> hold : starts.entrySet()) {
-      Duration fromMark = Duration.between(mark.at().wall(), hold.getValue()).plus(hold.getKey());
-      Duration left = Collections.min(List.of(hold.getKey(), mark.heldFor(fromMark).heldAt(now)));
+      Duration markToEnd = Duration.between(mark.at().wall(), hold.getValue()).plus(hold.getKey());
+      Mark withThisHold = mark.heldFor(markToEnd);
+      Duration left = Collections.min(List.of(hold.getKey(), withThisHold.heldAt(now)));
       longest = Collections.max(List.of(longest, left));
     }
     return longest;

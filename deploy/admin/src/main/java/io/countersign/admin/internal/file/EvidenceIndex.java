@@ -51,7 +51,8 @@ public final class EvidenceIndex {
   /**
    * Returns the path of the entry whose log line has the digest of a signature in the file.
    *
-   * @param hint a path that decides among the equal signatures of equal files, by its end
+   * @param hint the file's path. Equal files have equal signatures, and of their entries the one
+   *     with the longest path that this ends with is taken
    */
   Optional<String> pathOf(Path signature, String hint) throws IOException {
     List<Octets> found = values(signature);
@@ -79,7 +80,8 @@ public final class EvidenceIndex {
   }
 
   /**
-   * Returns the length of an entry's path without the number of a download, if it ends the hint.
+   * Scores an entry's path by its length if the hint ends with it, and otherwise by 0. A suffix
+   * such as {@code #key-2}, which tells fetched entries of one name apart, does not count.
    */
   private static int fit(String path, String hint) {
     String plain = SignedPath.composed(path.replaceFirst(" #[^ /]+$", ""));

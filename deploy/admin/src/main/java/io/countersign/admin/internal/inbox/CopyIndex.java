@@ -19,7 +19,8 @@ import java.util.TreeSet;
 
 /**
  * The approver's files below a directory, by name and by path. A signing list can name a linked
- * directory, so those are searched too, after all others and once each.
+ * directory, so those are searched too, after all others and once each. They may lead anywhere, so
+ * their search just ends at the limit.
  */
 final class CopyIndex {
   private static final int MOST_FILES = 100_000;
@@ -38,7 +39,7 @@ final class CopyIndex {
     if (seen >= MOST_FILES) {
       throw new AdminException(
           Reason.LOCAL,
-          directory + " holds more than " + MOST_FILES + " files: name a smaller directory");
+          directory + " holds " + MOST_FILES + " files or more: name a smaller directory");
     }
     while (!links.isEmpty()) {
       Path link = links.remove();

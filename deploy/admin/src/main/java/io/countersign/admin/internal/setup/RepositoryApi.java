@@ -119,10 +119,13 @@ record RepositoryApi(CiSystem system, String server, String path) {
     if (!name.isEmpty() && !name.equalsIgnoreCase(path)) {
       return Optional.of(Name.printable(server + "/" + name));
     }
-    String origin = URI.create(url()).resolve("/").toString();
-    return redirect
-        .filter(to -> name.isEmpty() || !(to.startsWith(origin) || to.matches("/[^/].*")))
-        .map(Name::printable);
+    // A redirect counts as a move, unless it stays on this server and the answer confirms the name.
+    return redirect.filter(to -> name.isEmpty() || !isOnThisServer(to)).map(Name::printable);
+  }
+
+  private boolean isOnThisServer(String location) {
+    boolean relative = location.matches("/[^/].*");
+    return relative || location.startsWith(URI.create(url()).resolve("/").toString());
   }
 
   private static String problem(WebAnswer answer, String message) {

@@ -19,7 +19,8 @@ import java.util.List;
  * was made from.
  *
  * <p>The file is named after the list. Lists of one name may share the directory {@code evidence},
- * so a list outside the working directory also has a receipt that is named after its path.
+ * so a list that is not directly in the working directory also has a receipt that is named after
+ * its path.
  *
  * @param list the list's file
  */
@@ -38,6 +39,7 @@ record ListReceipt(Path list, Path evidence) {
     String digest = Octets.of(path.getBytes(StandardCharsets.UTF_8)).sha256().hex();
     Path byPath =
         evidence.resolve(list.getFileName() + "." + digest.substring(0, PATH_DIGITS) + ".release");
+    // If the working directory has a list of the same name, the plain receipt is that list's.
     return Files.exists(list.getFileName()) ? List.of(byPath) : List.of(byPath, byName());
   }
 
@@ -45,7 +47,10 @@ record ListReceipt(Path list, Path evidence) {
     return evidence.resolve(list.getFileName() + ".release");
   }
 
-  /** Returns the line, or nothing if there is no receipt. */
+  /**
+   * Returns the line, or nothing if there is no receipt. Earlier releases wrote only {@link
+   * #byName}.
+   */
   String read() throws IOException {
     Path file = files().stream().filter(Files::isRegularFile).findFirst().orElse(byName());
     return Files.isRegularFile(file) ? TextFile.line(file, MAX_BYTES) : "";

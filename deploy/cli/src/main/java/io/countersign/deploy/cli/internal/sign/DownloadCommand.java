@@ -54,6 +54,7 @@ import picocli.CommandLine.Parameters;
       "This works on any machine that has the requester's credentials, and in a CI job of the run that asked. The signature is"
           + " verified against its evidence before it is written.",
       "With --card and --connection, an approver of the key fetches any signed request.",
+      "With --evidence, the id may be that of a release or of one of its batches. That writes the evidence of the whole release.",
       "Example: countersign request download 9c41e0b2 --document release.jar --wait 10m",
       "Exit codes: 0 written; 1 local error; 2 coordinator unreachable or no such"
           + " request; 3 refused or expired; 4 pending; 5 cannot succeed at present; 6 the"
