@@ -2,7 +2,7 @@
 // documents, its entries. Those that need attention are all listed, and the rest is folded.
 import { isComparable } from '../core/batch-rule.js';
 import { FORMATS } from '../core/formats.js';
-import { copyIndex, grouped, hasSignedPath, pairCopies, withChoice } from '../core/pairing.js';
+import { copyIndex, grouped, hasSignedPath, omittedCopies, pairCopies, withChoice } from '../core/pairing.js';
 import { seenOf, weakest } from '../core/seen.js';
 import { FILE_PURPOSES, fileOf, pathOf, statedFile } from '../core/subject.js';
 import { fill, h, safeText } from '../ui/dom.js';
@@ -40,9 +40,9 @@ function names(rows) {
 
 /**
  * Returns the result for all rows. A comparison is complete only if a copy confirms every entry, since the approver relies on it.
- * @param {string} id @param {Row[]} rows @returns {Result}
+ * @param {string} id @param {Row[]} rows @param {string[]} omitted the paths of the copies that no entry names @returns {Result}
  */
-function resultOf(id, rows) {
+function resultOf(id, rows, omitted) {
   const [same, other, open, without] = ['matches', 'differs', 'unknown', undefined].map((verdict) => rows.filter(({ finding }) => finding?.verdict === verdict));
   if (other.length) return { match: 'differs', message: notice('bad', 'Not all copies match', 'These differ: ', names(other)) };
   const noFiles = new Set(rows.filter(({ entry, forFiles, finding }) => !isComparable(entry, forFiles, finding?.verdict === 'matches' ? finding.format : undefined)));
@@ -53,6 +53,7 @@ function resultOf(id, rows) {
       same.some(isException) && h('div', {}, 'A match does not settle these, so read them: ', names(same.filter(isException))),
       missing.length > 0 && h('div', {}, 'Add your copies of ', names(missing)),
       missing.some(({ entry }) => hasSignedPath(entry)) && h('div', {}, 'Their paths are signed, so choose the folder at which those paths start.'),
+      omitted.length > 0 && h('div', {}, `These entries omit ${omitted.length.toLocaleString('en')} of your files, such as `, safeText(omitted.slice(0, NAMED_IN_VERDICT).join(', '))),
       noFiles.size > 0 && h('div', {}, 'These are more than files, so no comparison approves them: ', names([...noFiles])),
       open.length > 0 && [h('div', {}, 'These cannot be compared: ', names(open), '. Ask the requester to send them one by one.'), inTerminal(id, 'DIR')]),
   };
@@ -72,6 +73,8 @@ export function batchList(id, batches, onShown) {
   let copies = [];
   /** @type {string[]} */
   let ambiguous = [];
+  /** @type {string[]} */
+  let omitted = [];
   /** @type {Row[][]} */
   const groups = batches.map(({ key, entries, forFiles, notable = [], describe }) => entries.map((entry, slot) => ({
     key, slot, entry, forFiles, notable: notable.includes(slot), shown: false,
@@ -83,7 +86,7 @@ export function batchList(id, batches, onShown) {
 
   /** @param {Row[]} some */
   const listOf = (some) => h('ol', { class: 'entries' }, some.map((row) => {
-    row.view ??= rowView(row, () => onShown(compared ? resultOf(id, rows) : null));
+    row.view ??= rowView(row, () => onShown(compared ? resultOf(id, rows, omitted) : null));
     row.view.update();
     return row.view.element;
   }));
@@ -129,7 +132,8 @@ export function batchList(id, batches, onShown) {
     }
     signal?.throwIfAborted();
     record(all, found);
-    return resultOf(id, rows);
+    omitted = omittedCopies(rows.map(({ entry }) => entry), all);
+    return resultOf(id, rows, omitted);
   }
 
   arrange();

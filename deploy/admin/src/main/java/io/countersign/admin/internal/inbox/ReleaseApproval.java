@@ -36,7 +36,8 @@ public final class ReleaseApproval {
         new ReleaseSheet(
             batches.release(),
             approvals.stream().map(PreparedApproval::sheet).toList(),
-            PreviousRound.lines(batches, copies.directory()));
+            PreviousRound.lines(batches, copies.directory()),
+            OmittedCopies.lines(batches, copies.directory()));
   }
 
   public ReleaseSheet sheet() {

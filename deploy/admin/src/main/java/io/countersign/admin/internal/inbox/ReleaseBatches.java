@@ -58,7 +58,11 @@ public record ReleaseBatches(Release release, List<Part> parts, List<SignedReque
                   .showing(check.review(part.seat(), part.asked(), list))
                   .comparedBy(check);
             });
-    return new ReleaseSheet(release, sheets, PreviousRound.lines(this, copies.directory()));
+    return new ReleaseSheet(
+        release,
+        sheets,
+        PreviousRound.lines(this, copies.directory()),
+        OmittedCopies.lines(this, copies.directory()));
   }
 
   /** A check of one batch. */

@@ -42,7 +42,7 @@ public record ReleaseDecision(ReleaseSheet sheet, List<Decision> batches) {
     List<ReleaseBatches.Part> parts = batches.those(ReleaseBatches.Part::isOwn);
     List<Sheet> sheets = parts.stream().map(part -> Sheet.of(part.seat(), part.asked())).toList();
     return of(
-        new ReleaseSheet(batches.release(), sheets, List.of()),
+        new ReleaseSheet(batches.release(), sheets, List.of(), List.of()),
         parts,
         part -> Dissents.submit(part.seat(), part.asked(), act, reason, listener),
         ReleaseDecision::needsNoDissent,

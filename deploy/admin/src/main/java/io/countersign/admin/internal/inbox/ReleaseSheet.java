@@ -22,8 +22,10 @@ import java.util.function.Function;
  *
  * @param batches at least one sheet
  * @param previous from {@link PreviousRound#lines}
+ * @param omitted from {@link OmittedCopies#lines}
  */
-public record ReleaseSheet(Release release, List<Sheet> batches, List<String> previous) {
+public record ReleaseSheet(
+    Release release, List<Sheet> batches, List<String> previous, List<String> omitted) {
 
   public List<String> lines() {
     SignedRequest first = batches.get(0).asked().signed();
@@ -60,6 +62,7 @@ public record ReleaseSheet(Release release, List<Sheet> batches, List<String> pr
     if (!leftOut().isEmpty()) {
       lines.add("left out  " + keys(leftOut()) + ": not yours to decide, or completed");
     }
+    lines.addAll(omitted);
     lines.addAll(previous);
     return lines;
   }
