@@ -4,15 +4,26 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { PAGES } from './mock-ring.js';
 
-const { batchObjection, isComparable, isForFiles } = await import(new URL('core/batch-rule.js', PAGES));
+const { batchObjection, isComparable, isForFiles, mayBeHash } = await import(new URL('core/batch-rule.js', PAGES));
+const { hasOwnComment } = await import(new URL('core/copy.js', PAGES));
 
-function judge({ release, entries: listed }) {
+function judge({ release, onlyRaw, entries: listed }) {
   const request = { name: release ? `release ${'ab'.repeat(16)} part 2 of 2` : 'batch' };
-  const entries = listed.map(({ name, purpose = 'document', hex }) => ({ name, purpose, alg: 'RSASSA-PKCS1-v1_5-SHA256', content: hex ? Buffer.from(hex, 'hex') : null }));
+  const entries = listed.map(({ name, purpose = 'document', alg = 'RSASSA-PKCS1-v1_5-SHA256', hex = '' }) =>
+    ({ name, purpose, alg, onlyRaw, size: hex.length / 2, content: hex ? Buffer.from(hex, 'hex') : null }));
   if (batchObjection(request, entries)) return 'never';
-  return listed.every(({ match }, slot) => match && isComparable(entries[slot], isForFiles(request, entries), match)) ? 'compared' : 'by sheet';
+  return listed.every(({ match }, slot) => match && isComparable(entries[slot], isForFiles(request, entries), match) &&
+    !mayBeHash(entries[slot], { format: match, parameters: {} })) ? 'compared' : 'by sheet';
 }
 
 for (const one of JSON.parse(readFileSync(new URL('batch-rule.json', import.meta.url)))) {
   test(one.label, () => assert.equal(judge(one), one.verdict));
 }
+
+test('a trusted comment must be read unless it has only a time and the name of the file', () => {
+  const subject = { name: 'app', size: 1, sha256: '', format: 'minisign', parameters: { part: 'comment' } };
+  const isOwn = (comment) => hasOwnComment({ name: 'trusted comment of app', subject, content: Buffer.concat([Buffer.alloc(64, 0xff), Buffer.from(comment)]) }, subject);
+  assert.equal(isOwn('timestamp:1\tfile:app\thashed'), false);
+  assert.equal(isOwn('timestamp:1\tfile:other\thashed'), true);
+  assert.equal(isOwn('Release 2.4'), true);
+});

@@ -2,15 +2,18 @@ package io.countersign.agent;
 
 import io.countersign.protocol.ceremony.internal.TrialRules;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.MachineRule;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
+import io.countersign.protocol.evidence.internal.limits.FormatGroup;
 import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.OwnRequests;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.policy.BareHash;
 import io.countersign.protocol.internal.policy.BatchRule;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.LinkedHashMap;
@@ -75,9 +78,22 @@ record RuleCharges(Ring ring, String agent, List<MachineRule> rules) {
     if (BatchRule.isKeySignature(request, content)) {
       return Optional.of("a signature over an OpenPGP key, which no build can confirm");
     }
+    if (RequestKind.of(request).signsFiles() && mayBeHash(request)) {
+      return Optional.of(
+          "a raw file with the length of a hash, which could stand for other content: sign it in a format, such as --as sshsig");
+    }
     return OwnRequests.isCsr(request) && RequestKind.of(request).signsFiles()
         ? Optional.of("a CSR, which no build can confirm")
         : Optional.empty();
+  }
+
+  private boolean mayBeHash(SigningRequest request) {
+    FileSubject subject = request.subject();
+    return BareHash.mayBe(
+        request,
+        subject == null ? FormatGroup.RAW.label() : subject.format(),
+        subject == null ? Map.of() : subject.parameters(),
+        ring.policy().limits(request.key()));
   }
 
   private Optional<String> keySignatureMismatch(MachineRule rule, SigningRequest request) {

@@ -4,6 +4,7 @@ import static io.countersign.agent.Asking.AGENT;
 import static io.countersign.agent.Asking.NOW;
 import static io.countersign.agent.Asking.RING;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.agent.internal.Builds;
 import io.countersign.protocol.ceremony.internal.TrialRules;
@@ -24,10 +25,12 @@ import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.wire.AgentProtocol.AskApproval;
 import io.countersign.protocol.wire.AgentProtocol.Declined;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.Test;
 
 class MachineMandatesTest {
@@ -208,6 +211,19 @@ class MachineMandatesTest {
     declines(MAKE.grant(1), true, "and so no grant");
     declines(MAKE.batch(TestKeySignatures.NAME + ".rpm"), true, "OpenPGP key, which no build");
     declines(MAKE.batch(OwnRequests.CSR_NAME + "a.rpm"), true, "a CSR, which no build");
+  }
+
+  @Test
+  void aRebuilderConfirmsNoRawFileThatMayBeAHashForEd25519() {
+    MachineRule rebuilt = new MachineRule(List.of(), List.of(), List.of(), List.of("*"), 0, true);
+    RuleCharges charges = new RuleCharges(ring, AGENT, List.of(rebuilt));
+    String alg = SignatureAlgorithm.ED25519.label();
+    IntFunction<Mandate> ofSize =
+        size ->
+            MAKE.batch(new Batch.Entry("a", "document", alg, size, "ab".repeat(64), Octets.EMPTY));
+
+    assertThatThrownBy(() -> charges.of(ofSize.apply(32))).hasMessageContaining("length of a hash");
+    assertThat(charges.of(ofSize.apply(33))).containsEntry(rebuilt, 1);
   }
 
   @Test

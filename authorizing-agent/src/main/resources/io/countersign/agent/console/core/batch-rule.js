@@ -1,26 +1,47 @@
 // Keeps an approval of files to files. BatchRule.java and ComparedOnly.java decide the same for the terminal.
+import { FORMATS } from './formats.js';
 import { claimOf } from './release.js';
 import { FILE_PURPOSES } from './subject.js';
 
 /** @import {BatchEntry} from './request.js' */
 
-/** The certifications, bindings and revocations (RFC 9580, section 5.2.1). */
-const VERSION_3_TYPES = [0x10, 0x11, 0x12, 0x13, 0x18, 0x19, 0x1f, 0x20, 0x28, 0x30];
+/** The types of signature that cover a key and a user ID or attribute (RFC 9580, section 5.2.1). */
+const OVER_USER_ID = [0x10, 0x11, 0x12, 0x13, 0x30];
+/** The types that cover only a key, or a key and a subkey. */
+const OVER_KEYS = [0x18, 0x19, 0x1f, 0x20, 0x28];
+/** The types below this one are signatures over files. */
+const LOWEST_KEY_TYPE = 0x10;
+/** The first byte of a hashed key packet of version 4 or lower, which a length of two bytes follows. */
+const SHORT_KEY_TAG = 0x99;
+/** The same for the versions 5 and 6, with a length of four bytes. */
+const LONG_KEY_TAGS = [0x9a, 0x9b];
+const HASH_LENGTHS = [20, 28, 32, 48, 64];
 
 /** Returns true if the bytes end in the trailer of a key signature that states its length. @param {DataView} hashed @param {number} version */
 function hasCountedTrailer(hashed, version) {
   const end = hashed.byteLength - (version === 5 ? 10 : 6);
   if (end < 0 || hashed.getUint8(end) !== version || hashed.getUint8(end + 1) !== 0xff) return false;
   const length = hashed.getInt32(hashed.byteLength - 4);
-  return length >= 6 && length < end && hashed.getUint8(end - length) === version && hashed.getUint8(end - length + 1) >= 0x10;
+  return length >= 6 && length < end && hashed.getUint8(end - length) === version && hashed.getUint8(end - length + 1) >= LOWEST_KEY_TYPE;
 }
 
-/** Any five bytes can be a version 3 trailer, so the bytes must also begin with a key packet. @param {DataView} hashed */
+/** Returns the position after the key packet at `start`, or -1 if none fits there. @param {DataView} hashed @param {number} start @param {number} end */
+function afterKey(hashed, start, end) {
+  if (start >= end) return -1;
+  const tag = hashed.getUint8(start);
+  let after = -1;
+  if (tag === SHORT_KEY_TAG && (start > 0 || (hashed.getUint8(3) >= 2 && hashed.getUint8(3) <= 6))) after = start + 3 + hashed.getUint16(start + 1);
+  if (LONG_KEY_TAGS.includes(tag)) after = start + 5 + hashed.getUint32(start + 1);
+  return after <= end ? after : -1;
+}
+
+/** Any five bytes can be a version 3 trailer, so the rest must be what its type covers. Any bytes can be a user ID. @param {DataView} hashed */
 function hasVersion3Trailer(hashed) {
   const end = hashed.byteLength - 5;
-  if (end <= 0 || !VERSION_3_TYPES.includes(hashed.getUint8(end))) return false;
-  if (hashed.getUint8(0) === 0x99) return 3 + hashed.getUint16(1) <= end && hashed.getUint8(3) >= 2 && hashed.getUint8(3) <= 6;
-  return [0x9a, 0x9b].includes(hashed.getUint8(0)) && 5 + hashed.getUint32(1) <= end;
+  const next = afterKey(hashed, 0, end);
+  if (next < 0) return false;
+  const type = hashed.getUint8(end);
+  return OVER_USER_ID.includes(type) || (OVER_KEYS.includes(type) && (next === end || afterKey(hashed, next, end) === end));
 }
 
 /** Returns true if the name, subject or bytes are those of a signature over an OpenPGP key. @param {BatchEntry} entry */
@@ -50,8 +71,16 @@ export function batchObjection(request, entries) {
 }
 
 /**
- * Returns true if a comparison can confirm an entry. Certificates and the like pass only in a batch without files, and only if a
- * copy holds all of their bytes.
+ * Returns true if a comparison can confirm an entry. An entry that is not a file passes only if the batch has no files and a copy
+ * equals it byte for byte.
  * @param {BatchEntry} entry @param {boolean} forFiles as {@link isForFiles} @param {string} [format] that of the entry's match, if it has one
  */
 export const isComparable = (entry, forFiles, format = 'raw') => !signsKey(entry) && (FILE_PURPOSES.includes(entry.purpose) || (!forFiles && format === 'raw'));
+
+/**
+ * Returns true if a match's signed bytes are the file itself, and may be a hash that OpenPGP or minisign signs for other content.
+ * BareHash.java decides the same.
+ * @param {BatchEntry & {onlyRaw?: boolean}} entry @param {{format: string, parameters: Record<string, string>}} match
+ */
+export const mayBeHash = ({ alg, size, onlyRaw }, { format, parameters }) =>
+  alg === 'Ed25519' && !onlyRaw && HASH_LENGTHS.includes(size) && (FORMATS[format]?.group === 'raw' || 'attributes' in parameters);

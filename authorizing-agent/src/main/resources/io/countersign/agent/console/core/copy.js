@@ -4,7 +4,7 @@ import { descriptionIn } from './authenticode.js';
 import { equal, fromBase64, fromBase64url, hex, latin1 } from './bytes.js';
 import { cmsParameters } from './cms.js';
 import { readAttributes } from './der.js';
-import { Unusable, textOf, trimmed } from './derive.js';
+import { Unusable, textOf, trimmed, trustedComment } from './derive.js';
 import { hashFile, isDocument } from './digest.js';
 import { CheckFailed, ifWellFormed } from './errors.js';
 import { bytesOf, sshStrings } from './fields.js';
@@ -15,13 +15,14 @@ import { readJson } from './json.js';
 import { endsInTrailer } from './openpgp.js';
 import { hasControls } from './request.js';
 import { isRpm, readRpm } from './rpm.js';
-import { FILE_PURPOSES, isDirectory, isKeySignature, parseName, statedFile } from './subject.js';
+import { FILE_PURPOSES, fileOf, isDirectory, isKeySignature, parseName, statedFile } from './subject.js';
 
 /** @import {Bytes} from './bytes.js' */
 /** @import {Watch} from './digest.js' */
 /**
- * @typedef {import('./request.js').Document & {content: Bytes | null, form?: string, spki: string, fingerprints: string[] | null}} Wanted
- *   a verified request or batch entry, with its key in base64 and that key's OpenPGP fingerprints, or null if they are not to be checked
+ * @typedef {import('./request.js').Document & {content: Bytes | null, form?: string, spki: string, fingerprints: string[] | null, onlyRaw?: boolean}} Wanted
+ *   a verified request or batch entry, with its key in base64 and that key's OpenPGP fingerprints, or null if they are not to be checked;
+ *   `onlyRaw` is true if the key is limited to raw formats
  * @typedef {{verdict: 'matches', format: string, parameters: Record<string, string>, confirmed?: boolean}
  *   | {verdict: 'differs', why?: string, rebuilt?: boolean} | {verdict: 'unknown', why: string}} Finding
  *   `confirmed` is true if the request has a subject, and all of it but the name and directory holds for the file;
@@ -191,6 +192,13 @@ export async function compareCopy(file, wanted, watch = {}) {
   if (!FILE_PURPOSES.includes(purpose) || isKeySignature(wanted)) return gone || NO_FILE;
   return await inAnyFormat(file, wanted, watch) ?? (gone || DIFFERS);
 }
+
+/**
+ * Returns true if a match is a minisign comment with other text than a time and the file's name. No copy confirms such text.
+ * @param {Wanted} wanted @param {{parameters: Record<string, string>}} match
+ */
+export const hasOwnComment = (wanted, { parameters }) => Boolean(parameters.part) &&
+  /^timestamp:\d{1,12} file:(.*) hashed$/.exec(trustedComment(wanted.content) ?? '')?.[1] !== fileOf(wanted).name;
 
 /** Spells a file's name as a request does. @param {string} text */
 export const printable = (text) => (hasControls(text) ? Array.from(text, (one) => (hasControls(one) ? '?' : one)).join('') : text);

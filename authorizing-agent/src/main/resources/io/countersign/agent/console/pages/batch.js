@@ -1,6 +1,7 @@
 // Lists the entries of batches, and compares each with the approver's own copy of the file. A batch is one request for several
 // documents, its entries. Those that need attention are all listed, and the rest is folded.
-import { isComparable } from '../core/batch-rule.js';
+import { isComparable, mayBeHash } from '../core/batch-rule.js';
+import { hasOwnComment } from '../core/copy.js';
 import { FORMATS } from '../core/formats.js';
 import { copyIndex, grouped, hasSignedPath, omittedCopies, pairCopies, withChoice } from '../core/pairing.js';
 import { seenOf, weakest } from '../core/seen.js';
@@ -27,7 +28,8 @@ const NAMED_IN_VERDICT = 5;
  * @param {Row} row
  */
 const needsReading = ({ entry, finding, notable }) => finding?.verdict === 'matches' &&
-  (!FILE_PURPOSES.includes(entry.purpose) || (notable && (FORMATS[finding.format]?.group === 'raw' || 'attributes' in finding.parameters)));
+  (!FILE_PURPOSES.includes(entry.purpose) || mayBeHash(entry, finding) || hasOwnComment(entry, finding) ||
+    (notable && (FORMATS[finding.format]?.group === 'raw' || 'attributes' in finding.parameters)));
 
 /** @param {Row} row */
 const isException = (row) => row.finding?.verdict !== 'matches' || row.finding.confirmed === false || needsReading(row);
@@ -46,15 +48,18 @@ function resultOf(id, rows, omitted) {
   const [same, other, open, without] = ['matches', 'differs', 'unknown', undefined].map((verdict) => rows.filter(({ finding }) => finding?.verdict === verdict));
   if (other.length) return { match: 'differs', message: notice('bad', 'Not all copies match', 'These differ: ', names(other)) };
   const noFiles = new Set(rows.filter(({ entry, forFiles, finding }) => !isComparable(entry, forFiles, finding?.verdict === 'matches' ? finding.format : undefined)));
+  const hashes = same.filter(({ entry, finding }) => finding?.verdict === 'matches' && mayBeHash(entry, finding));
   const missing = without.filter((row) => !noFiles.has(row));
   return {
-    match: missing.length || open.length || noFiles.size ? 'incomplete' : same.length ? 'matches' : 'none',
+    match: missing.length || open.length || noFiles.size || hashes.length ? 'incomplete' : same.length ? 'matches' : 'none',
     message: notice(rows.some(isException) ? 'warn' : 'ok', `Your copies match ${same.length.toLocaleString('en')} of ${rows.length.toLocaleString('en')} entries`,
       same.some(isException) && h('div', {}, 'A match does not settle these, so read them: ', names(same.filter(isException))),
       missing.length > 0 && h('div', {}, 'Add your copies of ', names(missing)),
       missing.some(({ entry }) => hasSignedPath(entry)) && h('div', {}, 'Their paths are signed, so choose the folder at which those paths start.'),
       omitted.length > 0 && h('div', {}, `These entries omit ${omitted.length.toLocaleString('en')} of your files, such as `, safeText(omitted.slice(0, NAMED_IN_VERDICT).join(', '))),
-      noFiles.size > 0 && h('div', {}, 'These are more than files, so no comparison approves them: ', names([...noFiles])),
+      noFiles.size > 0 && h('div', {}, 'These are not files, so no comparison approves them: ', names([...noFiles])),
+      hashes.length > 0 && h('div', {}, 'These are signed raw and have the length of a hash, so a signature could stand for other content: ', names(hashes),
+        '. Ask the requester to use a format, or to send them one by one.'),
       open.length > 0 && [h('div', {}, 'These cannot be compared: ', names(open), '. Ask the requester to send them one by one.'), inTerminal(id, 'DIR')]),
   };
 }

@@ -1,6 +1,6 @@
 // Compares a request with the approver's own files. They are read in this page; only a CSR is sent to the server.
 import { hex, utf8 } from '../core/bytes.js';
-import { compareCopy, needsCopy } from '../core/copy.js';
+import { compareCopy, hasOwnComment, needsCopy } from '../core/copy.js';
 import { trustedComment } from '../core/derive.js';
 import { FORMATS } from '../core/formats.js';
 import { fill, h, safeText } from '../ui/dom.js';
@@ -20,8 +20,8 @@ const ASK_WHY = 'Ask the requester why, before you decide.';
 
 /** The rest of the sentence after a matching file's name, for the purposes that have no format. @type {Record<string, string>} */
 const COVERED = {
-  licence: 'has the SHA-256 that is to be signed.',
-  ssh: 'is the public key that this certificate is for, on the terms shown.',
+  licence: 'has the SHA-256 that is to be signed. It confirms none of the other terms, so read them.',
+  ssh: 'is the public key that this certificate is for, on the terms shown. It confirms none of them, so read them.',
 };
 
 /** The word for the approver's file, by purpose; otherwise it is a document. @type {Record<string, string>} */
@@ -44,6 +44,7 @@ export function copiesCard({ compare, forget, several, csr, spoken, onMatch, sig
   /** @param {Result} outcome */
   function show({ match, message, confirmed }) {
     const undo = ['differs', 'incomplete'].includes(match) && h('div', {}, button('Forget this comparison', () => {
+      turn.abort();
       forget?.();
       show({ match: 'none', message: null });
     }));
@@ -57,9 +58,9 @@ export function copiesCard({ compare, forget, several, csr, spoken, onMatch, sig
     turn.abort();
     const mine = AbortSignal.any([signal, (turn = new AbortController()).signal]);
     const progress = h('progress', { 'aria-label': 'Reading' });
-    show({ match: 'none', message: progress });
+    show({ match: 'incomplete', message: progress });
     const outcome = await compare(files, { signal: mine, onProgress: (fraction) => (progress.value = fraction) })
-      .catch((error) => ({ match: /** @type {Match} */ ('none'), message: errorNotice(error) }));
+      .catch((error) => ({ match: /** @type {Match} */ ('incomplete'), message: errorNotice(error) }));
     input.value = '';
     if (mine.aborted) return;
     show(outcome);
@@ -119,6 +120,7 @@ export function oneCopy(id, wanted, found) {
     const also = [...Object.entries(confirmed ? {} : parameters), ...commentOf(finding, wanted)];
     const message = h('div', { class: 'stack' }, notice('ok', `This is the ${noun}`, name, ` ${COVERED[format] ?? FORMATS[format].covered}`),
       wanted.subject && !confirmed && notice('warn', 'Your copy does not confirm the stated size and SHA-256', 'The requester’s file may be only a part of yours, or differ in what is not signed.'),
+      hasOwnComment(wanted, finding) && notice('warn', 'The trusted comment is signed too', 'It has other text than a time and the file’s name, so read it.'),
       also.length > 0 && facts(also.map(([label, value]) => [sentence(label), safeText(value)])));
     return { match: 'matches', confirmed, message };
   };

@@ -4,6 +4,7 @@ import { batchObjection, signsKey } from '../core/batch-rule.js';
 import { fromHex } from '../core/bytes.js';
 import { needsCopy } from '../core/copy.js';
 import { spkiOf } from '../core/der.js';
+import { GROUPS } from '../core/formats.js';
 import { hashOf } from '../core/digest.js';
 import { keysOf } from '../core/release.js';
 import { weakest } from '../core/seen.js';
@@ -36,7 +37,8 @@ export function askedLine(all) {
 /** Returns the data of a request's key that a comparison needs. @param {Ring} ring @param {{key: string}} request @param {Review | null} described */
 export function keyFactsOf(ring, request, described) {
   const key = ring.key(request.key);
-  return { spki: key ? spkiOf(key) : '', fingerprints: described?.fingerprints ?? [] };
+  const onlyRaw = GROUPS[ring.policy.limits.find(({ name }) => name === request.key)?.bounds.format - 1] === 'raw';
+  return { spki: key ? spkiOf(key) : '', fingerprints: described?.fingerprints ?? [], onlyRaw };
 }
 
 /**

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * Keeps signatures over OpenPGP keys, and CSRs, out of releases and out of batches with files. Even
- * a key that demands comparison signs those without a copy, so an approval of files must not cover
- * one. The console's {@code core/batch-rule.js} decides the same.
+ * Keeps signatures over OpenPGP keys, and CSRs, out of releases and out of batches with files. No
+ * copy can confirm those, so an approval of files must not cover one. The console's {@code
+ * core/batch-rule.js} decides the same.
  *
  * <p>Coordinator and approvers check a batch's list. A device checks each entry that it signs,
  * because only then are its bytes known. Stored evidence is not checked.
@@ -26,7 +26,7 @@ public final class BatchRule {
   /** Returns why a batch must not be approved, naming its first entry that breaks the rule. */
   public static Optional<String> objection(Mandate batch) {
     return IntStream.range(0, batch.entries().size())
-        .filter(slot -> isAboutKey(batch, slot))
+        .filter(slot -> isListedAsAboutKey(batch, slot))
         .boxed()
         .findFirst()
         .flatMap(slot -> objection(batch, slot));
@@ -38,11 +38,11 @@ public final class BatchRule {
    * @throws EvidenceException {@code mandate:purpose}
    */
   public static void require(Mandate batch, int slot, Optional<Octets> content) {
-    if (!isAboutKey(batch.entries().get(slot), content)) {
+    if (!bytesAreAboutKey(batch.entries().get(slot), content)) {
       return;
     }
     Optional<String> objection =
-        isAboutKey(batch, slot)
+        isListedAsAboutKey(batch, slot)
             ? objection(batch, slot)
             : Optional.of(
                 describe(batch, slot)
@@ -59,7 +59,7 @@ public final class BatchRule {
             .anyMatch(
                 slot ->
                     RequestKind.of(batch.entries().get(slot)).signsFiles()
-                        && !isAboutKey(batch, slot));
+                        && !isListedAsAboutKey(batch, slot));
   }
 
   /** Returns true if a request's name, subject or bytes are those of a signature over a key. */
@@ -76,11 +76,11 @@ public final class BatchRule {
   }
 
   /** Returns true if the list shows an entry to be a signature over a key, or a CSR. */
-  public static boolean isAboutKey(Mandate batch, int slot) {
-    return isAboutKey(batch.entries().get(slot), enclosed(batch, slot));
+  public static boolean isListedAsAboutKey(Mandate batch, int slot) {
+    return bytesAreAboutKey(batch.entries().get(slot), enclosed(batch, slot));
   }
 
-  private static boolean isAboutKey(SigningRequest request, Optional<Octets> content) {
+  private static boolean bytesAreAboutKey(SigningRequest request, Optional<Octets> content) {
     return OwnRequests.isCsr(request) || isKeySignature(request, content);
   }
 

@@ -113,6 +113,11 @@ public final class DocumentCheck {
     return Optional.of(content);
   }
 
+  /** Tells whether a file or a directory is named. */
+  boolean namesCopies() {
+    return !document.isEmpty();
+  }
+
   /** Tells whether a file is named. A directory holds a batch's documents, and not its list. */
   boolean isGiven() {
     return !document.isEmpty() && !Files.isDirectory(Path.of(document));
@@ -215,12 +220,20 @@ public final class DocumentCheck {
   }
 
   /** Fails if copies are named, and {@link #review} found more than they confirm. */
-  void requireCompared(Approver.VerifiedRequest asked, Optional<Octets> content) {
+  void requireCompared(Ring ring, Approver.VerifiedRequest asked, Optional<Octets> content) {
     if (isGiven()) {
       ComparedOnly.requireFile(asked.signed().request(), content);
     } else if (directory().isPresent() && content.isPresent()) {
-      ComparedOnly.requireEntries(mandate(asked, content.get()), confirmed);
+      ComparedOnly.requireEntries(
+          mandate(asked, content.get()),
+          confirmed,
+          ring.policy().limits(asked.signed().request().key()));
     }
+  }
+
+  /** Fails if the copy confirms only a part of a request, which must then be approved alone. */
+  public void requireWhole(Approver.VerifiedRequest asked) {
+    match.ifPresent(found -> ComparedOnly.requireWhole(asked.signed().request(), found));
   }
 
   /** Returns how far {@link #review} has checked the bytes to be signed. */

@@ -63,7 +63,8 @@ public final class PreparedApproval {
     Review review =
         digest.isPresent()
             ? JobKeySignature.addTo(
-                SpokenDigest.confirm(digest.get(), asked.signed().request(), document.isGiven()),
+                SpokenDigest.confirm(
+                    digest.get(), asked.signed().request(), document.namesCopies()),
                 asked.signed(),
                 content)
             : document.review(person, asked, content);
@@ -73,7 +74,7 @@ public final class PreparedApproval {
             .following(predecessors(person, asked, enclosed))
             .showing(review)
             .comparedBy(document);
-    document.requireCompared(asked, content);
+    document.requireCompared(person.ring(), asked, content);
     return new PreparedApproval(person, sheet, enclosed);
   }
 

@@ -12,11 +12,15 @@ import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.policy.BatchRule;
 import io.countersign.protocol.testing.TestKeySignatures;
+import io.countersign.protocol.testing.TestLimits;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.File;
 import java.io.IOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +34,7 @@ class ComparedOnlyTest {
       new TestMandates(TestRing.shared(2, 3, 3, 2), Instant.parse("2030-01-02T03:00:00Z"));
 
   @Test
-  void judgesBatchesAsTheConsoleDoes() throws IOException {
+  void judgesBatchesAsTheConsoleDoes() throws IOException, NoSuchAlgorithmException {
     JsonNode cases = new ObjectMapper().readTree(new File("../acceptance/web/batch-rule.json"));
     assertThat(cases).isNotEmpty();
     for (JsonNode one : cases) {
@@ -57,7 +61,7 @@ class ComparedOnlyTest {
     ComparedOnly.requireFile(request, Optional.of(content));
   }
 
-  private static String verdict(JsonNode one) {
+  private static String verdict(JsonNode one) throws NoSuchAlgorithmException {
     List<Batch.Entry> entries = new ArrayList<>();
     Map<Integer, CopyComparison> matches = new HashMap<>();
     for (JsonNode entry : one.get("entries")) {
@@ -68,13 +72,20 @@ class ComparedOnlyTest {
             new CopyComparison(CopyComparison.Verdict.MATCHES, format, "", List.of()));
       }
       Octets content = Octets.ofHex(entry.path("hex").asText());
+      SignatureAlgorithm algorithm =
+          entry.has("alg")
+              ? SignatureAlgorithm.ED25519
+              : SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
       entries.add(
           new Batch.Entry(
               entry.get("name").asText(),
               entry.path("purpose").asText("document"),
-              TestMandates.entry("a").alg(),
+              algorithm.label(),
               content.length(),
-              content.sha256().hex(),
+              Octets.of(
+                      MessageDigest.getInstance(algorithm.hashAlgorithm())
+                          .digest(content.toByteArray()))
+                  .hex(),
               content));
     }
     Mandate batch =
@@ -85,7 +96,12 @@ class ComparedOnlyTest {
       return "never";
     }
     try {
-      ComparedOnly.requireEntries(batch, matches);
+      ComparedOnly.requireEntries(
+          batch,
+          matches,
+          one.has("onlyRaw")
+              ? TestLimits.limits("format=raw")
+              : MAKE.made().ring().policy().limits(TestRing.MAIN));
       return "compared";
     } catch (AdminException e) {
       return "by sheet";

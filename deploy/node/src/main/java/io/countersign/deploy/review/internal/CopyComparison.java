@@ -2,11 +2,13 @@ package io.countersign.deploy.review.internal;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.DocumentDigests;
+import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.FormatText;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.formats.ForeignTrailer;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.formats.SubjectCheck;
+import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.client.internal.rpm.RpmPackage;
@@ -55,6 +57,8 @@ public record CopyComparison(
   private static final String ANOTHER = "is not the document";
   private static final String NO_FILE =
       "the request is not made from a file, so judge it by what the sheet shows";
+  private static final String ONLY_A_PART =
+      "; your copy confirms none of the other terms, so read them";
   private static final int HEAD_BYTES = 128;
 
   public enum Verdict {
@@ -83,7 +87,7 @@ public record CopyComparison(
     try {
       return mayBeRpmsign
           ? withHeader(request, key, content, copy).orElse(found)
-          : found.withTextOf(copy);
+          : found.withTextOf(copy).withCommentIn(content, copy);
     } catch (FormatException damaged) {
       return differs(ANOTHER, SafeText.line(String.valueOf(damaged.getMessage())));
     }
@@ -93,6 +97,15 @@ public record CopyComparison(
     return verdict == Verdict.MATCHES && Files.size(copy) <= SHORT_TEXT_BYTES
         ? new CopyComparison(
             verdict, format, detail, warnings, choices, FormatText.plain(Files.readAllBytes(copy)))
+        : this;
+  }
+
+  /** Warns of a minisign comment that the requester wrote, since no copy confirms it. */
+  private CopyComparison withCommentIn(Optional<Octets> content, Path copy) {
+    return choices.equals(Prepared.COMMENT_PART)
+            && !MinisignFormat.hasDefaultComment(content.orElse(Octets.EMPTY).toByteArray(), copy)
+        ? warning(
+            "the trusted comment has other text than a time and your copy's name, and is signed too: read it")
         : this;
   }
 
@@ -183,7 +196,8 @@ public record CopyComparison(
     if (content.isPresent() && kind == RequestKind.LICENCE) {
       String stated = Statement.ofSigningInput(content.get().toByteArray()).sha256();
       return stated.equals(DocumentDigests.hash("SHA-256", copy).hex())
-          ? inFormat(Purposes.LICENCE, Map.of())
+          ? matches(
+              Purposes.LICENCE, "checked: it signs your copy in the format licence" + ONLY_A_PART)
           : differs(ANOTHER);
     }
     if (!List.of(RequestKind.DOCUMENT, RequestKind.CMS, RequestKind.JWS).contains(kind)
@@ -248,7 +262,7 @@ public record CopyComparison(
         return noKey;
       }
       return SshCertificate.parse(certificate.toByteArray()).key().equals(own)
-          ? matches("ssh", "checked: it certifies your copy of the public key")
+          ? matches("ssh", "checked: it certifies your copy of the public key" + ONLY_A_PART)
           : differs("is not the public key");
     } catch (IllegalArgumentException unreadable) {
       return noKey;

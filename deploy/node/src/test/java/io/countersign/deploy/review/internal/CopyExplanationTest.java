@@ -16,6 +16,7 @@ import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.internal.licence.Latest;
 import io.countersign.protocol.internal.licence.Version;
 import io.countersign.protocol.testing.InsecureCards;
@@ -34,6 +35,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -159,8 +161,42 @@ class CopyExplanationTest {
     Octets bytes = Octets.of(latest.unsigned((RSAPublicKey) KEY).octets());
     SigningRequest request = enclosing("licence", latest.title(), RSA, bytes);
 
-    assertThat(compare(request, bytes, FILE).detail()).endsWith("in the format licence");
+    assertThat(compare(request, bytes, FILE).detail())
+        .contains("in the format licence", "confirms none of the other terms");
     assertThat(compare(request, bytes, OTHER).verdict()).isEqualTo(DIFFERS);
+  }
+
+  @Test
+  void aTrustedCommentIsOneLineAndAnyButTheDefaultIsAWarning() throws Exception {
+    String usual = "timestamp:1\tfile:copy\thashed";
+
+    assertThat(withComment(usual + "\nrm -r ~").verdict()).isEqualTo(DIFFERS);
+    assertThat(withComment(usual + "\n").verdict()).isEqualTo(DIFFERS);
+    assertThat(withComment(usual).format()).isEqualTo("minisign");
+    assertThat(withComment(usual).warnings()).isEmpty();
+    assertThat(withComment(usual + " and more").format()).isEqualTo("minisign");
+    assertThat(withComment(usual + " and more").because()).contains("trusted comment");
+  }
+
+  private CopyComparison withComment(String comment) throws Exception {
+    byte[] secret = new byte[32];
+    byte[] point = new byte[32];
+    Ed25519.generatePublicKey(secret, 0, point, 0);
+    SigningKey key =
+        new SigningKey("main", Ed25519Keys.of(point), List.of("document"), Instant.EPOCH);
+    Path copy = Files.write(folder.resolve("copy"), FILE.toByteArray());
+    byte[] hash =
+        new FormatSigning(FileFormat.named("minisign"), key, copy, Instant.EPOCH)
+            .prepare()
+            .content();
+    byte[] signed = content(" ".repeat(64) + comment).toByteArray();
+    Ed25519.sign(secret, 0, hash, 0, hash.length, signed, 0);
+    return CopyComparison.of(
+        enclosing(
+            "document", "trusted comment of copy", SignatureAlgorithm.ED25519, Octets.of(signed)),
+        KeyFacts.of(key.publicKey(), Instant.EPOCH),
+        Optional.of(Octets.of(signed)),
+        copy);
   }
 
   private CopyComparison withItself(Octets file) throws IOException {

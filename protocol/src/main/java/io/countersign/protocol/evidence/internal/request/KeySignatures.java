@@ -32,9 +32,11 @@ public final class KeySignatures {
   /** A version 3 trailer is only the type and a time. */
   private static final int VERSION_3_BYTES = 5;
 
-  /** The certifications, bindings and revocations (RFC 9580, section 5.2.1). */
-  private static final Set<Integer> VERSION_3_TYPES =
-      Set.of(0x10, 0x11, 0x12, 0x13, 0x18, 0x19, 0x1f, 0x20, 0x28, 0x30);
+  /** The types that cover a key and a user ID or attribute (RFC 9580, section 5.2.1). */
+  private static final Set<Integer> OVER_USER_ID = Set.of(0x10, 0x11, 0x12, 0x13, 0x30);
+
+  /** The types that cover only a key, or a key and a subkey. */
+  private static final Set<Integer> OVER_KEYS = Set.of(0x18, 0x19, 0x1f, 0x20, 0x28);
 
   /** The version and the type of a signature. */
   public record Form(int version, int type) {}
@@ -116,21 +118,36 @@ public final class KeySignatures {
   }
 
   /**
-   * Recognizes a version 3 key signature. Any five bytes can be its trailer, so the bytes must also
-   * begin with a key packet.
+   * Recognizes a version 3 key signature. Any five bytes can be its trailer, so the rest must be
+   * what its type covers. This version hashes a user ID without a header, so any bytes can be one.
    */
   private static Optional<Form> ofVersion3(ByteBuffer hashed) {
     int end = hashed.limit() - VERSION_3_BYTES;
-    return end > 0 && VERSION_3_TYPES.contains((int) hashed.get(end)) && startsWithKey(hashed, end)
-        ? Optional.of(new Form(3, hashed.get(end)))
+    int next = afterKey(hashed, 0, end);
+    if (next < 0) {
+      return Optional.empty();
+    }
+    int type = hashed.get(end);
+    boolean onlyKeys = next == end || afterKey(hashed, next, end) == end;
+    return OVER_USER_ID.contains(type) || (OVER_KEYS.contains(type) && onlyKeys)
+        ? Optional.of(new Form(3, type))
         : Optional.empty();
   }
 
-  private static boolean startsWithKey(ByteBuffer hashed, int end) {
-    return switch (hashed.get(0) & 0xff) {
-      case 0x99 -> 3 + hashed.getChar(1) <= end && hashed.get(3) >= 2 && hashed.get(3) <= 6;
-      case 0x9a, 0x9b -> 5 + Integer.toUnsignedLong(hashed.getInt(1)) <= end;
-      default -> false;
-    };
+  /** Returns the position after the key packet at {@code start}, or -1 if none fits there. */
+  private static int afterKey(ByteBuffer hashed, int start, int end) {
+    if (start >= end) {
+      return -1;
+    }
+    long after =
+        switch (hashed.get(start) & 0xff) {
+          case 0x99 ->
+              start > 0 || (hashed.get(3) >= 2 && hashed.get(3) <= 6)
+                  ? start + 3L + hashed.getChar(start + 1)
+                  : -1;
+          case 0x9a, 0x9b -> start + 5L + Integer.toUnsignedLong(hashed.getInt(start + 1));
+          default -> -1;
+        };
+    return after <= end ? (int) after : -1;
   }
 }

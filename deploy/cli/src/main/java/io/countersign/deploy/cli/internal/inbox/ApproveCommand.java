@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.inbox;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.inbox.ChangeUnlocks;
+import io.countersign.admin.internal.inbox.DocumentCheck;
 import io.countersign.admin.internal.inbox.InboxListing;
 import io.countersign.admin.internal.inbox.PreparedApproval;
 import io.countersign.admin.internal.inbox.ReleaseApproval;
@@ -160,8 +161,11 @@ public final class ApproveCommand implements Callable<Integer> {
   private int approve(Approver person, Selection.Single single)
       throws IOException, InterruptedException {
     single.requireApprovable();
-    PreparedApproval approval =
-        PreparedApproval.of(person, single.asked(), document.check(), digest);
+    DocumentCheck check = document.check();
+    PreparedApproval approval = PreparedApproval.of(person, single.asked(), check, digest);
+    if (requests.size() > 1) {
+      check.requireWhole(single.asked());
+    }
     ChangeUnlocks unlocks = ChangeUnlocks.of(person, single.asked(), behalf.principal());
     single.warningRows().forEach(Console::say);
     Optional<ShortSheet> brief = approval.sheet().shortForm();

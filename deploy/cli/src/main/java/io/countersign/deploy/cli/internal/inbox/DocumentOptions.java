@@ -1,7 +1,10 @@
 package io.countersign.deploy.cli.internal.inbox;
 
 import io.countersign.admin.internal.inbox.DocumentCheck;
+import io.countersign.deploy.cli.CommandFailure;
+import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
+import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** Options that say where a request's document comes from, and how much of it is shown. */
@@ -13,7 +16,7 @@ final class DocumentOptions {
           "Check that the signature would cover your own copy of the file. Required to approve if"
               + " the document was too large to enclose, or only its digest was sent. For a batch,"
               + " name a directory that holds your copies.")
-  private String document = "";
+  private Optional<String> document = Optional.empty();
 
   @Option(
       names = "--full",
@@ -22,7 +25,12 @@ final class DocumentOptions {
   private boolean full;
 
   DocumentCheck check() {
-    return new DocumentCheck(document, full, isShort());
+    if (document.filter(String::isEmpty).isPresent()) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "--document is empty, so nothing would be compared: name your copy, or leave the option out");
+    }
+    return new DocumentCheck(document.orElse(""), full, isShort());
   }
 
   /** Returns true if a person reads the output, and has not asked for all of it. */

@@ -7,6 +7,7 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.inbox.Approver;
 import io.countersign.admin.internal.inbox.DocumentCheck;
 import io.countersign.admin.internal.inbox.InboxListing;
+import io.countersign.admin.internal.inbox.PreparedApproval;
 import io.countersign.admin.internal.inbox.ReleaseApproval;
 import io.countersign.admin.internal.inbox.ReleaseBatches;
 import io.countersign.admin.internal.inbox.ReleaseDecision;
@@ -36,6 +37,8 @@ import io.countersign.protocol.evidence.internal.request.Batch;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.OwnRequests;
 import io.countersign.protocol.internal.io.DurableFiles;
+import io.countersign.protocol.internal.licence.Latest;
+import io.countersign.protocol.internal.licence.Version;
 import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.testing.FurtherKey;
 import io.countersign.protocol.testing.TestDelegation;
@@ -43,11 +46,13 @@ import io.countersign.protocol.testing.TestKeySignatures;
 import io.countersign.protocol.testing.TestMandates;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
+import io.countersign.protocol.thresholdrsa.InsecureTestPrimes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -107,6 +112,12 @@ class ReleaseSheetIT {
             RING,
             FurtherKey.of(RING, "code", "document")
                 .addedTo(MADE, RING, List.of("bob", "cy"), MADE.identity(TestRing.REQUESTER))));
+    RECORDS.add(
+        PEOPLE.take(
+            RING,
+            FurtherKey.of(RING, "terms", "licence", InsecureTestPrimes.fourth())
+                .addedTo(
+                    MADE, RING, List.of("ada", "bob", "cy"), MADE.identity(TestRing.REQUESTER))));
   }
 
   @AfterAll
@@ -249,6 +260,53 @@ class ReleaseSheetIT {
       assertThat(run("refuse", id, "--reason", "not a file")).isZero();
       server.posted.clear();
     }
+  }
+
+  @Test
+  void anEmptyNameOfACopyIsRefused() throws Exception {
+    String id = id(offer(release("", batch("main", "a", "one"))).get(0));
+
+    assertThat(run("approve", id, "--document", "", "--yes")).isEqualTo(1);
+    assertThat(server.posted).isEmpty();
+  }
+
+  @Test
+  void aDirectoryOfCopiesDoesNotGoWithADigest() throws Exception {
+    SignedRequest batch = batch("main", "a", "one").sign();
+    offer(List.of(batch));
+    var copies = new DocumentCheck(dist.toString(), false);
+
+    assertThatThrownBy(
+            () -> PreparedApproval.of(ada, ada.asked(id(batch)), copies, Optional.of("00")))
+        .hasMessage("give either --document or --digest");
+  }
+
+  @Test
+  void aLicenceForTheCopyDoesNotPassAmongSeveralRequests() throws Exception {
+    Octets app = TestMandates.content("app");
+    String copy = Files.write(dist.resolve("app.zip"), app.toByteArray()).toString();
+    long now = Instant.now().getEpochSecond();
+    Latest latest =
+        new Latest(1, RING.name(), "app", new Version("2"), app.sha256().hex(), now, now + 600);
+    Octets terms =
+        Octets.of(
+            latest
+                .unsigned((RSAPublicKey) RING.key("terms").orElseThrow().verificationKey())
+                .octets());
+    SignedRequest file = mandates.parent("main", "document", app);
+    TestMandates.Draft draft = batch("terms", "a", "one");
+    draft.purpose = "licence";
+    draft.name = latest.title();
+    draft.content = terms;
+    SignedRequest licence = draft.sign();
+    lists.put(file.request().digest(), app);
+    lists.put(licence.request().digest(), terms);
+    offer(List.of(file, licence));
+
+    assertThat(run("approve", id(licence), id(file), "--document", copy, "--yes")).isEqualTo(1);
+    assertThat(server.posted).isEmpty();
+    assertThat(run("approve", id(file), id(file), "--document", copy, "--yes")).isZero();
+    assertThat(run("approve", id(licence), "--document", copy, "--yes")).isZero();
   }
 
   @Test
