@@ -59,11 +59,11 @@
     <akka.version>2.8.5</akka.version>
     <akka.http.version>10.5.3</akka.http.version>
     <!-- The line with long-term support. 2.23 applies the limit on strings to Base64 values too, and so refuses large stored rows. -->
-    <jackson.version>2.21.8</jackson.version>
+    <jackson.version>2.21.10</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
-    <jspecify.version>1.0.0</jspecify.version>
+    <jspecify.version>1.0.1</jspecify.version>
     <!-- The folder of third-party test data. A relative path starts at the checkout's root. -->
     <countersign.external>../shared/external</countersign.external>
     <!-- Phases of steps that the program can run without. The profile launcher unbinds them: a plugin that is only skipped is still downloaded. -->
@@ -90,7 +90,7 @@
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
-        <version>5.14.1</version>
+        <version>5.14.5</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -122,12 +122,12 @@
       <dependency>
         <groupId>org.scala-lang</groupId>
         <artifactId>scala-library</artifactId>
-        <version>2.13.16</version>
+        <version>2.13.18</version>
       </dependency>
       <dependency>
         <groupId>com.typesafe</groupId>
         <artifactId>config</artifactId>
-        <version>1.4.9</version>
+        <version>1.4.10</version>
       </dependency>
       <dependency>
         <groupId>org.slf4j</groupId>
@@ -162,7 +162,7 @@
       <dependency>
         <groupId>com.webauthn4j</groupId>
         <artifactId>webauthn4j-core</artifactId>
-        <version>0.30.2.RELEASE</version>
+        <version>0.30.3.RELEASE</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>
@@ -230,17 +230,17 @@
         <!-- For Apache POI, which names a version that has CVE-2026-49844. -->
         <groupId>org.apache.logging.log4j</groupId>
         <artifactId>log4j-api</artifactId>
-        <version>2.25.5</version>
+        <version>2.25.6</version>
       </dependency>
       <dependency>
         <groupId>org.apache.logging.log4j</groupId>
         <artifactId>log4j-to-slf4j</artifactId>
-        <version>2.25.5</version>
+        <version>2.25.6</version>
       </dependency>
       <dependency>
         <groupId>com.unboundid</groupId>
         <artifactId>unboundid-ldapsdk</artifactId>
-        <version>7.0.6</version>
+        <version>7.0.7</version>
       </dependency>
       <dependency>
         <groupId>net.java.dev.jna</groupId>
@@ -275,7 +275,7 @@
       <dependency>
         <groupId>com.icegreen</groupId>
         <artifactId>greenmail</artifactId>
-        <version>2.1.8</version>
+        <version>2.1.19</version>
         <exclusions>
           <!-- A second copy of angus-mail and its APIs. -->
           <exclusion>
@@ -301,7 +301,7 @@
       <dependency>
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
-        <version>3.27.6</version>
+        <version>3.27.7</version>
       </dependency>
       <dependency>
         <groupId>com.networknt</groupId>
@@ -311,7 +311,7 @@
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
-        <version>1.4.1</version>
+        <version>1.4.2</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
