@@ -57,7 +57,9 @@
     <!-- The tests with this tag are left out, except in the profile full. -->
     <excludedGroups>slow</excludedGroups>
     <akka.version>2.8.5</akka.version>
+    <!-- Only the released adapter HttpApi uses it, and only its message types. -->
     <akka.http.version>10.5.3</akka.http.version>
+    <jetty.version>12.1.15</jetty.version>
     <!-- The line with long-term support. 2.23 applies the limit on strings to Base64 values too, and so refuses large stored rows. -->
     <jackson.version>2.21.10</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -108,6 +110,11 @@
         <groupId>com.typesafe.akka</groupId>
         <artifactId>akka-parsing_2.13</artifactId>
         <version>${akka.http.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.jetty</groupId>
+        <artifactId>jetty-server</artifactId>
+        <version>${jetty.version}</version>
       </dependency>
       <dependency>
         <groupId>com.lightbend.akka</groupId>

@@ -5,4 +5,4 @@
 # that is written without signing: each has a note and two approvals, but no document, partial signatures or CI token.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
-ring_java io.countersign.coordinator.http.HistoryBenchmark "$work" || fail "the benchmark did not finish"
+ring_java io.countersign.coordinator.http.internal.routes.HistoryBenchmark "$work" || fail "the benchmark did not finish"

@@ -8,4 +8,4 @@
 # "restart and copies" also waits for the comparison with the devices, which keep no copies here.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
-ring_java io.countersign.coordinator.http.InventoryBenchmark "$work" "${SMALL:-1000}" "${LARGE:-100000}" "${ROUNDS:-61}" "${ONLY:-all}" || fail "the benchmark did not finish"
+ring_java io.countersign.coordinator.http.internal.routes.InventoryBenchmark "$work" "${SMALL:-1000}" "${LARGE:-100000}" "${ROUNDS:-61}" "${ONLY:-all}" || fail "the benchmark did not finish"

@@ -26,6 +26,7 @@
         <exclude>dnsjava-*</exclude>
         <exclude>httpcore5-*</exclude>
         <exclude>jakarta.*</exclude>
+        <exclude>jetty-*</exclude>
         <exclude>prometheus-*</exclude>
         <exclude>unboundid-*</exclude>
         <exclude>webauthn4j-*</exclude>

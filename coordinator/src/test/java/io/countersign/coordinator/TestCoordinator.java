@@ -141,9 +141,6 @@ public final class TestCoordinator implements AutoCloseable {
                         "off",
                         "akka.coordinated-shutdown.run-by-jvm-shutdown-hook",
                         "off",
-                        // Otherwise a 408 has only 100 ms before its connection closes.
-                        "akka.http.server.stream-cancellation-delay",
-                        "30s",
                         "akka.jvm-shutdown-hooks",
                         "off")))
             .withFallback(ConfigFactory.load());

@@ -126,6 +126,33 @@ class ArchitectureIT {
             .resideInAnyPackage(DEVICE, AGENT, COORDINATOR, DEPLOY));
   }
 
+  /** Akka HTTP gets no fixes, so no node may give it a byte. */
+  @Test
+  void onlyTheReleasedAdapterNamesAkkaHttpAndOnlyTheWebLayerJetty() {
+    String adapter = "io.countersign.coordinator.http";
+    check(
+        noClasses()
+            .that()
+            .resideOutsideOfPackage(adapter)
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("akka.http.."));
+    check(
+        noClasses()
+            .that()
+            .resideOutsideOfPackage(adapter)
+            .should()
+            .dependOnClassesThat()
+            .haveNameMatching(".*\\.http\\.(HttpApi|BadHead).*"));
+    check(
+        noClasses()
+            .that()
+            .resideOutsideOfPackage(adapter + ".internal")
+            .should()
+            .dependOnClassesThat()
+            .resideInAPackage("org.eclipse.jetty.."));
+  }
+
   /** Java looks a file store up in the mount table, which a chroot may lack. */
   @Test
   void nothingNeedsAMountTable() {

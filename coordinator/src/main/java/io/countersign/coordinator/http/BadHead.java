@@ -6,16 +6,16 @@ import akka.http.javadsl.model.HttpResponse;
 import akka.http.scaladsl.model.ErrorInfo;
 import akka.http.scaladsl.model.StatusCode;
 import akka.http.scaladsl.settings.ServerSettings;
-import io.countersign.protocol.evidence.Name;
+import io.countersign.coordinator.http.internal.routes.ApiServer;
 
 /**
- * Answers unparseable HTTP with a problem document, like any other error. Akka HTTP instantiates
- * this class by name.
+ * Answers unparseable HTTP with a problem document, for a program that runs an Akka HTTP server of
+ * its own. Akka HTTP instantiates this class by name.
  */
 public final class BadHead extends ParsingErrorHandler {
   @Override
   public HttpResponse handle(
       StatusCode status, ErrorInfo error, LoggingAdapter log, ServerSettings settings) {
-    return Problem.unreadable(status.intValue(), Name.printable(error.summary())).response();
+    return AkkaMessages.toAkka(ApiServer.unreadable(status.intValue(), error.summary()));
   }
 }

@@ -1,36 +1,34 @@
 package io.countersign.coordinator.http;
 
+import akka.Done;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
-import akka.http.javadsl.model.AttributeKey;
-import akka.http.javadsl.model.HttpMethods;
 import akka.http.javadsl.model.HttpRequest;
 import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.settings.ServerSettings;
 import akka.stream.javadsl.Tcp.ServerBinding;
 import io.countersign.coordinator.CoordinatorCommand;
-import io.countersign.coordinator.http.internal.ApiPort;
-import io.countersign.coordinator.http.internal.Listener;
+import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.coordinator.http.internal.Request;
+import io.countersign.coordinator.http.internal.WebListener;
+import io.countersign.coordinator.http.internal.routes.ApiServer;
 import io.countersign.protocol.engine.AgreementKey;
+import java.io.IOException;
 import java.net.InetAddress;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
-import scala.concurrent.duration.FiniteDuration;
-import scala.jdk.javaapi.DurationConverters;
+import scala.Function0;
+import scala.concurrent.Future;
+import scala.concurrent.Promise;
+import scala.runtime.BoxedUnit;
 
-/** The coordinator's HTTP API {@code /v1}; see {@code docs/reference/api.md}. */
+/**
+ * The coordinator's HTTP API {@code /v1}, in Akka HTTP's types; see {@code docs/reference/api.md}.
+ * Those types only carry requests and responses here: {@code bind} listens with Jetty.
+ */
 public final class HttpApi {
-  /** Marks a standby's metrics, which it gives to anybody. */
-  private static final AttributeKey<Boolean> STANDBY =
-      AttributeKey.create("standby", Boolean.class);
-
   private HttpApi() {}
 
   /** An HTTP request handler: {@link #serving} or {@link #standingBy}. */
@@ -42,7 +40,7 @@ public final class HttpApi {
   /** Returns the handler of a serving coordinator that takes no sealed calls. */
   public static Answers serving(
       ActorSystem<?> system, ActorRef<CoordinatorCommand> coordinator, HttpSetup setup) {
-    return Routes.handler(new Routes(system, coordinator, setup, Optional.empty()).all(), system);
+    return new Adapter(ApiServer.serving(system, coordinator, setup, Optional.empty()), system);
   }
 
   /**
@@ -55,8 +53,8 @@ public final class HttpApi {
       ActorRef<CoordinatorCommand> coordinator,
       HttpSetup setup,
       AgreementKey agreement) {
-    return Routes.handler(
-        new Routes(system, coordinator, setup, Optional.of(agreement)).all(), system);
+    return new Adapter(
+        ApiServer.serving(system, coordinator, setup, Optional.of(agreement)), system);
   }
 
   /**
@@ -66,22 +64,7 @@ public final class HttpApi {
    * @param who describes the serving coordinator
    */
   public static Answers standingBy(ActorSystem<?> system, Supplier<String> who) {
-    return request ->
-        CompletableFuture.completedFuture(
-            ProblemResponses.early(
-                request, standby(request, who), ClientIdentity.hasCertificate(request), system));
-  }
-
-  private static HttpResponse standby(HttpRequest request, Supplier<String> who) {
-    List<String> path =
-        request.method().equals(HttpMethods.GET) ? Routes.segments(request) : List.of();
-    if (path.equals(List.of("v1", "metrics"))) {
-      return Metrics.response(Metrics.standby()).addAttribute(STANDBY, true);
-    }
-    if (path.equals(List.of("v1", "formats")) && ClientIdentity.hasCertificate(request)) {
-      return RecordRoutes.formats(Map.of(), Map.of(), /* subjects= */ false);
-    }
-    return Problem.standby(who.get()).response();
+    return new Adapter(ApiServer.standingBy(who), system);
   }
 
   /**
@@ -112,60 +95,41 @@ public final class HttpApi {
    */
   public static CompletionStage<ServerBinding> bind(
       ActorSystem<?> system, Supplier<Answers> now, HttpSetup setup, Set<InetAddress> proxies) {
-    HttpSetup.Limits limits = setup.limits();
-    return new Listener(
-            system,
-            settings(system, limits),
-            Optional.of(setup.tls()),
-            limits.connections(),
-            limits.idle(),
-            new Service(now),
-            new Listener.Fairness(
-                ApiPort.get(system).allowance(), proxies, "countersign.coordinator.api-dispatcher"))
-        .bind(setup.host(), setup.port());
-  }
-
-  private record Service(Supplier<Answers> now) implements Listener.Service {
-    @Override
-    public CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller) {
-      return now.get().to(request);
-    }
-
-    /** Returns true if the exchange did not show that the caller belongs to the ring. */
-    @Override
-    public boolean isStranger(HttpRequest request, @Nullable HttpResponse answer) {
-      return !ClientIdentity.hasCertificate(request)
-          && (answer == null
-              || answer.status().isFailure()
-              || Routes.isPublic(request)
-              || answer.getAttribute(STANDBY).isPresent()
-              || ReceiptRoutes.isDelivery(request)
-              || (SealedRoutes.isSealed(request)
-                  && answer.getAttribute(SealedRoutes.CARD).isEmpty()));
+    try {
+      ApiServer.Handler handler = request -> answer(now.get(), request, system);
+      return CompletableFuture.completedFuture(
+          binding(ApiServer.listen(system, handler, setup, proxies)));
+    } catch (IOException e) {
+      return CompletableFuture.failedFuture(e);
     }
   }
 
-  private static ServerSettings settings(ActorSystem<?> system, HttpSetup.Limits limits) {
-    ServerSettings defaults = ServerSettings.create(system.classicSystem());
-    Duration longest = limits.waitMax().plus(limits.answer()).plusSeconds(5);
-    return defaults
-        .withParsingErrorHandler(BadHead.class.getName())
-        .withTransparentHeadRequests(true)
-        .withTimeouts(
-            defaults
-                .getTimeouts()
-                .withIdleTimeout(scala(limits.idle()))
-                .withRequestTimeout(scala(longest)))
-        .withParserSettings(
-            defaults
-                .getParserSettings()
-                .withIncludeTlsSessionInfoHeader(true)
-                .withMaxContentLength(limits.bodyOctets())
-                .withMaxChunkSize((int) Math.min(limits.bodyOctets(), Integer.MAX_VALUE))
-                .withMaxToStrictBytes(limits.bodyOctets()));
+  /** Converts a request only for a program's own handler. */
+  private static CompletionStage<Reply> answer(
+      Answers answers, Request request, ActorSystem<?> system) {
+    return answers instanceof Adapter ours
+        ? ours.handler().answer(request)
+        : answers
+            .to(AkkaMessages.toAkka(request))
+            .thenApply(response -> AkkaMessages.fromAkka(response, system));
   }
 
-  private static FiniteDuration scala(Duration duration) {
-    return DurationConverters.toScala(duration);
+  private static ServerBinding binding(WebListener listener) {
+    Promise<Done> unbound = Promise.apply();
+    Function0<Future<BoxedUnit>> unbind =
+        () -> {
+          listener.close();
+          unbound.trySuccess(Done.getInstance());
+          return Future.successful(BoxedUnit.UNIT);
+        };
+    return new ServerBinding(
+        new akka.stream.scaladsl.Tcp.ServerBinding(listener.address(), unbind, unbound.future()));
+  }
+
+  private record Adapter(ApiServer.Handler handler, ActorSystem<?> system) implements Answers {
+    @Override
+    public CompletionStage<HttpResponse> to(HttpRequest request) {
+      return handler.answer(AkkaMessages.fromAkka(request, system)).thenApply(AkkaMessages::toAkka);
+    }
   }
 }

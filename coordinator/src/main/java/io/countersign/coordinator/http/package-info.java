@@ -1,9 +1,6 @@
 /**
- * The coordinator's HTTP API {@code /v1}; see {@code docs/reference/api.md}.
- *
- * <p>{@code HttpApi} is the entry point. {@code Listener} accepts TLS connections, and {@code
- * Routes} authenticates each call and passes it to one of the other {@code *Routes} classes. Errors
- * are {@code Problem}s. The {@code *View} records are JSON responses.
+ * The released way to run the coordinator's HTTP API inside another program. {@code HttpApi} adapts
+ * the routes to Akka HTTP's types, and no node uses it.
  *
  * <p>Kept for compatibility, and not part of the supported API.
  */

@@ -37,6 +37,8 @@ public final class Logging extends ContextAwareBase implements Configurator {
       return ExecutionStatus.INVOKE_NEXT_IF_ANY;
     }
     Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
+    // Jetty warns of each malformed request, with which a stranger could fill the log.
+    loggers.getLogger("org.eclipse.jetty").setLevel(Level.ERROR);
     LogAppenders appenders = new LogAppenders(loggers, settings);
     String folder = settings.getProperty("countersign.run");
     if (folder == null) {

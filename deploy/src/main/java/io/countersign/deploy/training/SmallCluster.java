@@ -8,14 +8,14 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
-import akka.http.javadsl.ConnectionContext;
-import akka.http.javadsl.Http;
-import akka.http.javadsl.ServerBinding;
-import akka.http.javadsl.model.HttpResponse;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import akka.remote.artery.tcp.SSLEngineProviderSetup;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
+import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.coordinator.http.internal.Request;
+import io.countersign.coordinator.http.internal.WebListener;
+import io.countersign.coordinator.http.internal.routes.ApiServer;
 import io.countersign.deploy.cluster.AkkaClassLoader;
 import io.countersign.deploy.cluster.ClusterSettings;
 import io.countersign.deploy.cluster.Post;
@@ -33,6 +33,7 @@ import io.countersign.protocol.wire.Wire;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
@@ -44,8 +45,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -75,7 +78,7 @@ final class SmallCluster {
     System.out.println(done ? "a message arrived" : "no message arrived");
     done = listed.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     System.out.println(done ? "both are members" : "they did not become members");
-    call(receiver, tls);
+    call(tls);
     sender.terminate();
     receiver.terminate();
     sender.getWhenTerminated().toCompletableFuture().join();
@@ -83,21 +86,42 @@ final class SmallCluster {
   }
 
   /** Calls a server of its own the way that commands call a coordinator. */
-  private static void call(ActorSystem<Void> system, SSLContext tls) throws InterruptedException {
-    ServerBinding server =
-        Http.get(system)
-            .newServerAt("127.0.0.1", 0)
-            .enableHttps(ConnectionContext.httpsServer(tls))
-            .bindSync(request -> HttpResponse.create().withEntity(NAME))
-            .toCompletableFuture()
-            .join();
-    try {
+  private static void call(SSLContext tls) throws IOException, InterruptedException {
+    Supplier<SSLEngine> engines =
+        () -> {
+          SSLEngine engine = tls.createSSLEngine();
+          engine.setUseClientMode(false);
+          return engine;
+        };
+    try (WebListener server =
+        WebListener.start(
+            NAME,
+            new InetSocketAddress("127.0.0.1", 0),
+            Optional.of(engines),
+            new WebListener.Limits(4, TIMEOUT, 32, TIMEOUT, 2),
+            WebListener.Fairness.none(),
+            new Echo())) {
       byte[] answer =
-          new CoordinatorConnection(NAME, "127.0.0.1:" + server.localAddress().getPort(), tls)
+          new CoordinatorConnection(NAME, "127.0.0.1:" + server.address().getPort(), tls)
               .send("/", TIMEOUT, request -> request.POST(BodyPublishers.ofString(NAME)));
       System.out.println(answer.length + " bytes were answered");
     } catch (ClientException e) {
       System.out.println(e.getMessage());
+    }
+  }
+
+  private record Echo() implements WebListener.Service {
+    @Override
+    public CompletionStage<Reply> answer(Request request) {
+      return request
+          .body()
+          .read(NAME.length(), TIMEOUT)
+          .thenApply(body -> Reply.ok(Reply.BYTES, body));
+    }
+
+    @Override
+    public Reply refusal(int status, String reason) {
+      return ApiServer.unreadable(status, reason);
     }
   }
 

@@ -26,8 +26,6 @@ public final class Training {
   private static final List<String> PREFIXES =
       List.of(
           "io/countersign/",
-          "akka/http/javadsl/server/",
-          "akka/http/scaladsl/server/",
           "akka/protobufv3/internal/Descriptor",
           "com/fasterxml/jackson/databind/deser/std/BaseNodeDeserializer",
           "com/fasterxml/jackson/databind/deser/std/JsonNodeDeserializer",

@@ -1,6 +1,6 @@
 package io.countersign.deploy.fuzz;
 
-import io.countersign.coordinator.http.ApiBodies;
+import io.countersign.coordinator.http.internal.routes.ApiBodies;
 import io.countersign.protocol.evidence.Approval;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;

@@ -7,7 +7,6 @@ import io.countersign.client.internal.link.DeliveryParts;
 import io.countersign.client.internal.link.JoseParts;
 import io.countersign.client.internal.link.MirrorParts;
 import io.countersign.client.internal.openpgp.KeyboxParts;
-import io.countersign.coordinator.http.internal.FramingParts;
 import io.countersign.protocol.engine.internal.token.ProtectionParts;
 import io.countersign.protocol.internal.link.LayerParts;
 import io.countersign.protocol.internal.link.SuiteParts;
@@ -35,7 +34,6 @@ public final class Entries {
     single("envelopes", Envelopes::new);
     single("evidence", EvidenceBundles::new);
     single("release-evidence", ReleaseEvidenceFiles::new);
-    single("http-framing", FramingParts::requests);
     single("keybox", KeyboxParts::records);
     single("keys", KeyFiles::new);
     single("links", Links::new);

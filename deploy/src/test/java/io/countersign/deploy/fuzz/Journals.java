@@ -3,7 +3,7 @@ package io.countersign.deploy.fuzz;
 import io.countersign.client.ClientException;
 import io.countersign.client.ca.internal.CrlAnswer;
 import io.countersign.client.internal.Answer;
-import io.countersign.coordinator.http.BodyParts;
+import io.countersign.coordinator.http.internal.routes.BodyParts;
 import io.countersign.coordinator.internal.delegation.DelegationParts;
 import io.countersign.coordinator.internal.event.EventSerializer;
 import io.countersign.coordinator.internal.event.RequestEvent;

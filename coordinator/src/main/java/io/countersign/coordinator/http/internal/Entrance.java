@@ -1,118 +1,88 @@
 package io.countersign.coordinator.http.internal;
 
-import akka.stream.Attributes;
-import akka.stream.FlowShape;
-import akka.stream.Inlet;
-import akka.stream.Outlet;
-import akka.stream.stage.AbstractInOutHandler;
-import akka.stream.stage.AsyncCallback;
-import akka.stream.stage.GraphStage;
-import akka.stream.stage.GraphStageLogic;
-import akka.util.ByteString;
 import java.io.IOException;
-import java.util.Optional;
+import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.eclipse.jetty.io.AbstractConnection;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.thread.Scheduler;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The stage between TCP and TLS. It takes off a {@link ProxyHeader}, and holds bytes back until the
- * connection has its turn. It reads a little ahead meanwhile, to notice a client that gives up:
- * otherwise a queue of abandoned connections would use up the turns of their retries.
+ * Holds a connection's first bytes back until it has its turn. Only then does it get a TLS engine
+ * and a parser, so a connection that is silent or waits costs little.
+ *
+ * <p>It keeps reading while it waits, to notice a client that gives up. Otherwise a queue of
+ * abandoned connections would use up the turns of their own retries.
  */
-final class Entrance extends GraphStage<FlowShape<ByteString, ByteString>> {
-  private static final int READ_AHEAD = 8192;
+final class Entrance extends AbstractConnection
+    implements Connection.UpgradeTo, Connection.UpgradeFrom {
+  /** The size of the buffers in which Jetty reads a PROXY header and what follows it. */
+  private static final int HELD_BYTES = 8192;
 
-  /** The listener's side of one connection. */
-  interface Gate {
-    /** Is called once, before {@link #read}. */
-    void identify(ProxyHeader header);
+  private final Scheduler scheduler;
+  private final MeteredSocket socket;
+  private final Supplier<Connection> next;
+  private final ByteBuffer held = BufferUtil.allocate(HELD_BYTES);
+  private @Nullable CompletableFuture<Boolean> turn;
 
-    /** Completes when this many bytes may pass. */
-    CompletableFuture<Boolean> read(int bytes);
+  /**
+   * @param next creates the protocol that takes over
+   */
+  Entrance(
+      EndPoint endPoint, Connector connector, MeteredSocket socket, Supplier<Connection> next) {
+    super(endPoint, connector.getExecutor());
+    this.scheduler = connector.getScheduler();
+    this.socket = socket;
+    this.next = next;
   }
 
-  private final Inlet<ByteString> in = Inlet.create("Entrance.in");
-  private final Outlet<ByteString> out = Outlet.create("Entrance.out");
-  private final FlowShape<ByteString, ByteString> shape = FlowShape.of(in, out);
-  private final boolean fromProxy;
-  private final Gate gate;
-
-  Entrance(boolean fromProxy, Gate gate) {
-    this.fromProxy = fromProxy;
-    this.gate = gate;
+  /** Takes the bytes that came with a PROXY header. */
+  @Override
+  public void onUpgradeTo(ByteBuffer bytes) {
+    BufferUtil.append(held, bytes);
   }
 
   @Override
-  public FlowShape<ByteString, ByteString> shape() {
-    return shape;
+  public ByteBuffer onUpgradeFrom() {
+    return held;
   }
 
   @Override
-  public GraphStageLogic createLogic(Attributes attributes) {
-    return new Logic();
+  public void onOpen() {
+    super.onOpen();
+    onFillable();
   }
 
-  private final class Logic extends GraphStageLogic {
-    private ByteString held = ByteString.emptyByteString();
-    private boolean identified;
-    private boolean waiting;
-
-    Logic() {
-      super(shape);
-      setHandlers(
-          in,
-          out,
-          new AbstractInOutHandler() {
-            @Override
-            public void onPush() {
-              held = held.concat(grab(in)).compact();
-              try {
-                identify();
-                proceed();
-              } catch (IOException malformed) {
-                completeStage();
-              }
-            }
-
-            @Override
-            public void onPull() {
-              proceed();
-            }
-          });
+  @Override
+  public void onFillable() {
+    try {
+      boolean waits = turn != null;
+      if ((waits || !held.hasRemaining()) && getEndPoint().fill(held) < 0) {
+        close();
+      } else if (held.hasRemaining()) {
+        enterOrWait();
+      } else {
+        fillInterested();
+      }
+    } catch (IOException | RuntimeException e) {
+      getEndPoint().close(e);
     }
+  }
 
-    private void identify() throws IOException {
-      if (identified) {
-        return;
-      }
-      Optional<ProxyHeader> header =
-          fromProxy ? ProxyHeader.parse(held) : Optional.of(ProxyHeader.NONE);
-      if (header.isPresent()) {
-        identified = true;
-        held = held.drop(header.get().length());
-        gate.identify(header.get());
-      }
+  private void enterOrWait() {
+    if (turn == null) {
+      turn = socket.firstTurn(held.remaining());
     }
-
-    private void proceed() {
-      if (identified && !waiting && !held.isEmpty() && isAvailable(out)) {
-        CompletableFuture<Boolean> turn = gate.read(held.size());
-        if (turn.isDone()) {
-          release();
-        } else {
-          waiting = true;
-          AsyncCallback<Boolean> resume = createAsyncCallback(given -> release());
-          var unused = turn.thenAccept(resume::invoke);
-        }
-      }
-      if (isAvailable(out) && !hasBeenPulled(in) && held.size() < READ_AHEAD) {
-        pull(in);
-      }
-    }
-
-    private void release() {
-      waiting = false;
-      push(out, held);
-      held = ByteString.emptyByteString();
+    if (turn.isDone()) {
+      socket.entered();
+      getEndPoint().upgrade(next.get());
+    } else {
+      scheduler.schedule(() -> getExecutor().execute(this::onFillable), FairConnector.TICK);
     }
   }
 }

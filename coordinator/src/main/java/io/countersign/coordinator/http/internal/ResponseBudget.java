@@ -1,17 +1,17 @@
 package io.countersign.coordinator.http.internal;
 
-import akka.actor.ActorSystem;
-import akka.actor.ClassicActorSystemProvider;
-import akka.http.javadsl.model.HttpEntities;
-import akka.http.javadsl.model.HttpEntity;
-import akka.http.javadsl.model.HttpResponse;
-import akka.stream.javadsl.Source;
-import akka.util.ByteString;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Memory budget for large responses, so that a client that opens many connections and reads nothing
@@ -21,9 +21,6 @@ public final class ResponseBudget {
   /** Responses up to this size fit into socket buffers and are not counted. */
   private static final long SHORT_BYTES = 16 * 1024;
 
-  /** Streaming chunk size. The transport buffers a few chunks ahead of the reader. */
-  private static final int PIECE_BYTES = 4 * 1024;
-
   private static final long MAX_BYTES = 32L * 1024 * 1024;
 
   /** Limit per caller, which leaves a quarter of the budget for others. */
@@ -32,7 +29,6 @@ public final class ResponseBudget {
   /** Time allowed to read a response: 17 KiB per second for 1 MiB. */
   private static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
 
-  private final ActorSystem system;
   private final Supplier<RuntimeException> busy;
   private final Map<String, Long> byCaller = new HashMap<>();
   private long inFlight;
@@ -40,60 +36,60 @@ public final class ResponseBudget {
   /**
    * @param busy makes the exception that refuses a response
    */
-  public ResponseBudget(ClassicActorSystemProvider system, Supplier<RuntimeException> busy) {
-    this.system = system.classicSystem();
+  public ResponseBudget(Supplier<RuntimeException> busy) {
     this.busy = busy;
   }
 
   /**
-   * Charges a response to the budget until it is written or its connection closes.
+   * Charges a response to the budget until it is written, its connection closes or its time is up.
    *
    * @param caller the authenticated requester, or an address
    */
-  public HttpResponse bounded(HttpResponse response, String caller) {
-    if (!(response.entity() instanceof HttpEntity.Strict strict)
-        || strict.getData().length() <= SHORT_BYTES) {
+  public Reply bounded(Reply response, String caller) {
+    int length = response.body().length();
+    if (length <= SHORT_BYTES) {
       return response;
     }
-    ByteString data = strict.getData();
-    begin(caller, data.length());
-    Runnable end = new Release(caller, data.length());
-    // Frees the budget even if the connection closed before the stream started.
-    system.scheduler().scheduleOnce(READ_TIMEOUT, end, system.dispatcher());
-    return response.withEntity(
-        HttpEntities.create(
-            strict.getContentType(),
-            data.length(),
-            // Chunks are copied, so that one buffered for a slow reader does not retain the whole
-            // body.
-            Source.range(0, (data.length() - 1) / PIECE_BYTES)
-                .map(piece -> piece(data, piece))
-                .completionTimeout(READ_TIMEOUT)
-                .watchTermination(
-                    (unused, done) -> done.whenComplete((ended, failure) -> end.run()))));
+    begin(caller, length);
+    Charged pieces = new Charged(response.body());
+    var unused =
+        pieces
+            .closed
+            .completeOnTimeout(true, READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+            .thenRun(
+                () -> {
+                  pieces.unread = null;
+                  end(caller, length);
+                });
+    return response.streaming(new Body(OptionalLong.of(length), pieces));
   }
 
-  /** Returns a response's bytes to the budget, once. Holds no reference to the body. */
-  private final class Release implements Runnable {
-    private final String caller;
-    private final long bytes;
-    private final AtomicBoolean over = new AtomicBoolean();
+  /** Gives out copies, so that the piece that waits for a slow reader does not retain the body. */
+  private static final class Charged implements Pieces {
+    private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
+    private volatile @Nullable Pieces unread;
 
-    Release(String caller, long bytes) {
-      this.caller = caller;
-      this.bytes = bytes;
+    Charged(Octets body) {
+      unread = Pieces.of(body.asBuffer());
     }
 
     @Override
-    public void run() {
-      if (!over.getAndSet(true)) {
-        end(caller, bytes);
-      }
+    public CompletableFuture<Optional<ByteBuffer>> next() {
+      Pieces rest = unread;
+      return rest == null
+          ? CompletableFuture.failedFuture(
+              new TimeoutException("the response was not read in time"))
+          : rest.next().thenApply(piece -> piece.map(Charged::copy));
     }
-  }
 
-  private static ByteString piece(ByteString data, int number) {
-    return data.drop(number * PIECE_BYTES).take(PIECE_BYTES).compact();
+    private static ByteBuffer copy(ByteBuffer piece) {
+      return ByteBuffer.allocate(piece.remaining()).put(piece).flip();
+    }
+
+    @Override
+    public void close() {
+      closed.complete(true);
+    }
   }
 
   private synchronized void begin(String caller, long bytes) {

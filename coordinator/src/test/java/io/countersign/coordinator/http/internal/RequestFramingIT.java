@@ -2,51 +2,38 @@ package io.countersign.coordinator.http.internal;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.SoftAssertions.assertSoftly;
 
-import akka.actor.ActorSystem;
-import akka.http.javadsl.model.HttpRequest;
-import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.settings.ServerSettings;
-import akka.util.ByteString;
-import com.typesafe.config.ConfigFactory;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.Socket;
-import java.time.Duration;
+import java.net.SocketException;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 
-/** Sends requests with an ambiguous end to a {@link Listener} on loopback. */
+/** Sends requests with an ambiguous end to a listener on loopback. */
 class RequestFramingIT {
   private static final String POST = "POST / HTTP/1.1\r\nHost: a\r\n";
   private static final String CHUNKED = POST + "Transfer-Encoding: chunked\r\n\r\n";
   private static final String CHUNKS = "2\r\nab\r\n0\r\n\r\n";
   private static final String LAST = POST + "Connection: close\r\n\r\n";
-  private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] (\\d{3})");
-
   private static final List<String> VALID =
       List.of(
-          POST + "content-LENGTH:\t005 \r\nContent-Length: 5\r\n\r\n\n \r\0\u00e2",
+          POST + "content-LENGTH:\t005 \r\n\r\n\n \r\0\u00e2",
           POST + "A: \u00c3\u00a9\r\nB: \u00e2\u0082\u00ac\r\nC: \u00f0\u009f\u0098\u0080\r\n\r\n",
           POST + "Cookie: a=caf\u00e9-noir\r\n\r\n",
           "POST / HTTP/1.1\nHost: a\nContent-Length: 2\n\nab",
           "POST / HTTP/1.0\r\nHost: a\r\nConnection: keep-alive\r\nContent-Length: 2\r\n\r\nab",
-          CHUNKED + "0A;a=\"b c\"\r\n01234\n6789\r\n1 \r\n\r\r\n0\r\nContent-MD5: a\r\n\r\n");
+          CHUNKED + "0A;a=\"b c\"\r\n01234\n6789\r\n1\r\n\r\r\n0\r\nContent-MD5: a\r\n\r\n");
 
   private static final List<String> AMBIGUOUS =
       List.of(
-          POST + "A: \u00e2\r\nContent-Length: " + LAST.length() + "\r\n\r\n",
-          POST + "A: \u00f0\u009f\r\nContent-Length: " + LAST.length() + "\r\n\r\n",
-          POST + "A: \u00c3\nContent-Length: " + LAST.length() + "\r\n\r\n",
-          CHUNKED + "0\r\nA: \u00e2\r\n\r\n\r\n",
+          POST + "Content-Length: 2\r\nContent-Length: 2\r\n\r\nab",
+          POST + "Transfer-Encoding: gzip, chunked\r\n\r\n" + CHUNKS,
+          POST + "Transfer-Encoding: \"chunked\"\r\n\r\n" + CHUNKS,
+          CHUNKED + "2 \r\nab\r\n0\r\n\r\n",
           CHUNKED.replace("1.1", "1.0\r\nConnection: keep-alive") + CHUNKS,
           CHUNKED + "2\nab\r\n0\r\n\r\n",
           CHUNKED + "2;a\nab\r\n0\r\n\r\n",
@@ -61,94 +48,68 @@ class RequestFramingIT {
           POST + "Content-Length: 2\r\nContent-Length: 0\r\n\r\nab",
           POST + "Content-Length: 2\r\nTransfer-Encoding: chunked\r\n\r\n" + CHUNKS,
           POST + "Content-Length: 2\r\nTransfer-Encoding: \"chunked\"\r\n\r\nab",
-          POST + "Content-Length:" + " ".repeat(17_000) + "2\r\n\r\nab");
+          POST + "Content-Length:" + " ".repeat(33_000) + "2\r\n\r\nab");
 
-  private static final ActorSystem SYSTEM =
-      ActorSystem.create(
-          "framing",
-          ConfigFactory.parseString("akka { loglevel = OFF, actor.provider = local }")
-              .withFallback(ConfigFactory.defaultReference()));
+  /** A parser that decodes UTF-8 would take the line's end for the rest of a character. */
+  private static final List<String> BROKEN_CHARACTERS =
+      List.of("\u00e2\r\n", "\u00f0\u009f\r\n", "\u00c3\n");
 
-  private static int port;
-
-  private static final class WholeBodies implements Listener.Service {
-    @Override
-    public CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller) {
-      return request
-          .entity()
-          .toStrict(60_000, SYSTEM)
-          .handle((body, failure) -> HttpResponse.create().withStatus(failure == null ? 200 : 400));
-    }
-
-    @Override
-    public boolean isStranger(HttpRequest request, @Nullable HttpResponse answer) {
-      return false;
-    }
-  }
+  private static TestListener listener;
 
   @BeforeAll
-  static void listen() {
-    ServerSettings settings = ServerSettings.create(SYSTEM);
-    port =
-        new Listener(
-                SYSTEM, settings, Optional.empty(), 64, Duration.ofMinutes(1), new WholeBodies())
-            .bind("127.0.0.1", 0)
-            .toCompletableFuture()
-            .join()
-            .localAddress()
-            .getPort();
+  static void listen() throws IOException {
+    listener = new TestListener(TestListener.LIMITS, WebListener.Fairness.none());
   }
 
   @AfterAll
   static void stop() {
-    SYSTEM.terminate();
-    SYSTEM.getWhenTerminated().toCompletableFuture().join();
+    listener.close();
   }
 
-  private static List<String> statuses(String requests) {
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      socket.setSoTimeout(30_000);
-      socket.getOutputStream().write(requests.getBytes(ISO_8859_1));
-      String answers = new String(socket.getInputStream().readAllBytes(), ISO_8859_1);
-      return STATUS.matcher(answers).results().map(found -> found.group(1)).toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(requests, e);
-    }
+  private static List<String> statuses(String requests) throws IOException {
+    return TestListener.statuses(listener.send("127.0.0.1", requests));
   }
 
-  @Test
-  void validRequestsShareAConnection() {
-    assertThat(statuses(String.join("", VALID) + LAST))
-        .hasSize(VALID.size() + 1)
-        .containsOnly("200");
-  }
-
-  @Test
-  void anAmbiguousRequestIsRefusedAndEndsItsConnection() {
-    assertSoftly(
-        softly -> {
-          for (int i = 0; i < AMBIGUOUS.size(); i++) {
-            softly
-                .assertThat(String.join(" ", statuses(CHUNKED + CHUNKS + AMBIGUOUS.get(i) + LAST)))
-                .as("request %d", i)
-                .isEqualTo("200 400");
-          }
-        });
-  }
-
-  @Test
-  void theBoundariesOfPacketsChangeNothing() {
-    for (String request : AMBIGUOUS) {
-      ByteString all = ByteString.fromString(String.join("", VALID) + request + LAST, ISO_8859_1);
-      RequestFraming framing = new RequestFraming(0);
-      StringBuilder passed = new StringBuilder();
-      for (int at = 0; at < all.length(); at++) {
-        passed.append(framing.filter(all.slice(at, at + 1)).decodeString(ISO_8859_1));
+  private static List<String> statusesByteByByte(String requests) throws IOException {
+    Socket socket = listener.send("127.0.0.1", "");
+    try {
+      for (byte one : requests.getBytes(ISO_8859_1)) {
+        socket.getOutputStream().write(one);
       }
-      assertThat(passed.toString())
-          .isEqualTo(new RequestFraming(0).filter(all).decodeString(ISO_8859_1))
-          .startsWith(String.join("", VALID))
-          .endsWith("\0");
+    } catch (SocketException refused) {
+      // The answers so far can still be read.
     }
+    return TestListener.statuses(socket);
+  }
+
+  @Test
+  void validRequestsShareAConnection() throws IOException {
+    String all = String.join("", VALID) + LAST;
+    assertThat(statuses(all))
+        .hasSize(VALID.size() + 1)
+        .containsOnly("200")
+        .isEqualTo(statusesByteByByte(all));
+  }
+
+  @ParameterizedTest
+  @FieldSource("AMBIGUOUS")
+  void anAmbiguousRequestIsRefusedAndEndsItsConnection(String request) throws IOException {
+    String all = CHUNKED + CHUNKS + request + LAST;
+    assertThat(String.join(" ", statuses(all))).matches("200 4(00|31)");
+    assertThat(String.join(" ", statusesByteByByte(all))).matches("200 4(00|31)");
+  }
+
+  @ParameterizedTest
+  @FieldSource("BROKEN_CHARACTERS")
+  void aBrokenCharacterHidesNoLength(String end) throws IOException {
+    String inBody = "POST /refused HTTP/1.1\r\nHost: a\r\n\r\n";
+    String request =
+        POST + "A: " + end + "Content-Length: " + inBody.length() + "\r\n\r\n" + inBody;
+    assertThat(statuses(request + LAST)).containsExactly("200", "200");
+  }
+
+  @Test
+  void aBrokenCharacterHidesNoEndOfATrailer() throws IOException {
+    assertThat(statuses(CHUNKED + "0\r\nA: \u00e2\r\n\r\n" + LAST)).containsExactly("200", "200");
   }
 }

@@ -1,6 +1,6 @@
 package io.countersign.publisher.internal;
 
-import io.countersign.deploy.web.internal.Reply;
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;

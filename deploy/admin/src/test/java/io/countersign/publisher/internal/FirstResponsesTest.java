@@ -6,7 +6,7 @@ import com.nimbusds.jose.jwk.Curve;
 import com.nimbusds.jose.jwk.ECKey;
 import com.nimbusds.jose.jwk.gen.ECKeyGenerator;
 import io.countersign.admin.Listener;
-import io.countersign.deploy.web.internal.Reply;
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.internal.x509.CertificateParser;
 import java.io.IOException;

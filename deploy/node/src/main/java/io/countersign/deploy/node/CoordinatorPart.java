@@ -6,7 +6,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.Behaviors;
-import akka.stream.javadsl.Tcp.ServerBinding;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
@@ -18,8 +17,9 @@ import io.countersign.coordinator.CoordinatorLog;
 import io.countersign.coordinator.CoordinatorSetup;
 import io.countersign.coordinator.EmbeddedDirectory;
 import io.countersign.coordinator.RequestDirectory;
-import io.countersign.coordinator.http.HttpApi;
 import io.countersign.coordinator.http.HttpSetup;
+import io.countersign.coordinator.http.internal.WebListener;
+import io.countersign.coordinator.http.internal.routes.ApiServer;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.ca.OpenPgpReading;
 import io.countersign.coordinator.internal.history.RequestHistory;
@@ -49,17 +49,20 @@ import io.countersign.deploy.tls.PeerPolicy;
 import io.countersign.deploy.tls.RingTls;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.log.LogStore;
 import io.countersign.protocol.wire.Outbox;
 import io.countersign.protocol.wire.RecordTaker;
 import io.countersign.protocol.wire.SealedEnvelope;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -165,7 +168,7 @@ final class CoordinatorPart implements NodePart {
         .toList();
   }
 
-  private record Bound(@Nullable ServerBinding binding, @Nullable Throwable failure) {}
+  private record Bound(@Nullable Throwable failure) {}
 
   @Override
   public Behavior<SealedEnvelope> party(Outbox outbox) {
@@ -273,11 +276,11 @@ final class CoordinatorPart implements NodePart {
   /** Switches the HTTP API between serving requests and answering as a standby. Thread-safe. */
   private final class ApiSwitch {
     private final ActorSystem<?> system;
-    private volatile HttpApi.Answers answers;
+    private volatile ApiServer.Handler answers;
 
     private ApiSwitch(ActorSystem<?> system) {
       this.system = system;
-      this.answers = HttpApi.standingBy(system, () -> "it is starting");
+      this.answers = ApiServer.standingBy(() -> "it is starting");
     }
 
     private void serve(ActorRef<CoordinatorCommand> coordinator) {
@@ -287,11 +290,11 @@ final class CoordinatorPart implements NodePart {
       }
       OpenPgpReading.get(system).use(new OpenPgpEntries());
       IssuerWatch.get(system).use(issuer -> OidcIssuer.keys(issuer, Duration.ofSeconds(5)));
-      answers = HttpApi.serving(system, coordinator, http(), keys.agreement());
+      answers = ApiServer.serving(system, coordinator, http(), Optional.of(keys.agreement()));
     }
 
     private void standBy(String status) {
-      answers = HttpApi.standingBy(system, () -> status);
+      answers = ApiServer.standingBy(() -> status);
     }
   }
 
@@ -351,13 +354,25 @@ final class CoordinatorPart implements NodePart {
         config.tokens());
   }
 
+  private void listen(ApiSwitch api) {
+    try {
+      WebListener unused =
+          ApiServer.listen(
+              api.system, request -> api.answers.answer(request), http(), config.proxies());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** Binds the HTTP API, and stops the node if that fails. */
   private Behavior<Object> listener(ApiSwitch api) {
     return Behaviors.setup(
         context -> {
           context.pipeToSelf(
-              HttpApi.bind(context.getSystem(), () -> api.answers, http(), config.proxies()),
-              (binding, failure) -> new Bound(binding, failure));
+              CompletableFuture.runAsync(
+                  () -> listen(api),
+                  api.system.dispatchers().lookup(DispatcherSelector.blocking())),
+              (listening, failure) -> new Bound(failure));
           return Behaviors.receive(Object.class)
               .onMessage(
                   Bound.class,
@@ -365,7 +380,7 @@ final class CoordinatorPart implements NodePart {
                     if (bound.failure() != null) {
                       throw new NodeStopException(
                           NodeExit.UNAVAILABLE,
-                          "/v1 cannot listen at " + bind + ": " + bound.failure(),
+                          "/v1 cannot listen at " + bind + ": " + Causes.of(bound.failure()),
                           bound.failure());
                     }
                     context.getLog().info("/v1 listens at {}", bind);

@@ -50,7 +50,7 @@ public record SerialWork(Map<String, Double> stages, int samples) {
           Map.entry("io.countersign.coordinator.internal.entity.RequestEntity", REQUESTS),
           Map.entry("akka.persistence.typed.", REQUESTS),
           Map.entry("io.countersign.coordinator.http.", HTTP),
-          Map.entry("akka.http.", HTTP),
+          Map.entry("org.eclipse.jetty.", HTTP),
           Map.entry("akka.persistence.", "journal actor"),
           Map.entry("akka.remote.", "cluster transport"),
           Map.entry("akka.cluster.", "cluster membership"),

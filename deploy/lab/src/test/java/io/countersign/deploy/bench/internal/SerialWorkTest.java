@@ -35,7 +35,7 @@ class SerialWorkTest {
   @Test
   void dividesAPoolsTimeByTheOutermostFrameOfItsStacks() {
     String actor = "io.countersign.coordinator.Coordinator$Inner.onSubmit";
-    String http = "akka.http.impl.Engine.run";
+    String http = "org.eclipse.jetty.io.ManagedSelector.run";
     List<ThreadDump> sampled =
         List.of(
             dump(thread(SHARED, 0, "RUNNABLE", http, actor, "akka.dispatch.Mailbox.run")),

@@ -1,8 +1,8 @@
 package io.countersign.deploy.console.internal;
 
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.config.internal.Origin;
 import io.countersign.deploy.web.internal.Refusal;
-import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.deploy.web.internal.WebServer;
 import io.countersign.protocol.evidence.Json;

@@ -1,5 +1,6 @@
 package io.countersign.deploy.console.internal;
 
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.internal.Site;
@@ -10,7 +11,6 @@ import io.countersign.deploy.tls.RingTls;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.deploy.web.internal.CallRate;
 import io.countersign.deploy.web.internal.Refusal;
-import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.Slots;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.Ring;

@@ -1,6 +1,7 @@
 package io.countersign.deploy.console.internal;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.deploy.review.internal.Change;
 import io.countersign.deploy.review.internal.CsrComparison;
@@ -15,7 +16,6 @@ import io.countersign.deploy.review.internal.OwnRecord;
 import io.countersign.deploy.review.internal.PolicyReview;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.WholeContent;
-import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;

@@ -2,8 +2,8 @@ package io.countersign.deploy.console.internal;
 
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.CoordinatorConnection;
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.Refusal;
-import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
 import java.net.http.HttpRequest;
 import java.time.Duration;

@@ -1,12 +1,11 @@
 package io.countersign.deploy.web.internal;
 
-import akka.http.javadsl.model.HttpHeader;
-import akka.http.javadsl.model.HttpMethods;
-import akka.http.javadsl.model.HttpRequest;
-import akka.http.javadsl.model.Uri;
-import akka.http.javadsl.model.headers.RawHeader;
+import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.coordinator.http.internal.Request;
 import java.net.URI;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Keeps other sites away from a server's pages and routes, and its pages away from other sites. */
@@ -16,38 +15,44 @@ final class BrowserRules {
           + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
           + " require-trusted-types-for 'script'; trusted-types 'none'";
 
-  /** The headers of every answer. */
-  static final List<HttpHeader> HEADERS =
+  private static final List<Map.Entry<String, String>> HEADERS =
       List.of(
-          RawHeader.create("Content-Security-Policy", POLICY),
-          RawHeader.create("Cache-Control", "no-store"),
-          RawHeader.create("X-Content-Type-Options", "nosniff"),
-          RawHeader.create("Referrer-Policy", "no-referrer"),
-          RawHeader.create("Cross-Origin-Opener-Policy", "same-origin"),
-          RawHeader.create("Cross-Origin-Embedder-Policy", "require-corp"),
-          RawHeader.create("Cross-Origin-Resource-Policy", "same-origin"),
-          RawHeader.create("Permissions-Policy", "camera=(), geolocation=(), microphone=()"));
+          Map.entry("Content-Security-Policy", POLICY),
+          Map.entry("Cache-Control", "no-store"),
+          Map.entry("X-Content-Type-Options", "nosniff"),
+          Map.entry("Referrer-Policy", "no-referrer"),
+          Map.entry("Cross-Origin-Opener-Policy", "same-origin"),
+          Map.entry("Cross-Origin-Embedder-Policy", "require-corp"),
+          Map.entry("Cross-Origin-Resource-Policy", "same-origin"),
+          Map.entry("Permissions-Policy", "camera=(), geolocation=(), microphone=()"));
 
   private BrowserRules() {}
+
+  /** Adds the headers of every answer, except those that the reply has set itself. */
+  static Reply withHeaders(Reply reply) {
+    List<Map.Entry<String, String>> all = new ArrayList<>(HEADERS);
+    all.removeIf(
+        usual -> reply.headers().stream().anyMatch(own -> own.getKey().equals(usual.getKey())));
+    all.addAll(reply.headers());
+    return new Reply(reply.status(), reply.type(), reply.body(), all, reply.stream());
+  }
 
   /**
    * @param origin the only address under which the server may be called
    * @throws Refusal if the request names another host, as after DNS rebinding, or another site sent
    *     it
    */
-  static void check(HttpRequest request, URI origin) {
-    Uri own = Uri.create(origin.toString());
-    Uri asked = request.getUri();
-    if (!asked.getHost().address().equalsIgnoreCase(own.getHost().address())
-        || asked.getPort() != own.getPort()) {
+  static void check(Request request, URI origin) {
+    String usualPort = origin.getScheme().equals("https") ? ":443" : ":80";
+    String host = request.header("Host").orElse("");
+    if (!host.equalsIgnoreCase(origin.getRawAuthority())
+        && !host.equalsIgnoreCase(origin.getRawAuthority() + usualPort)) {
       throw new Refusal(421, "wrong-host", "this server answers only at " + origin + "/");
     }
     checkSite(request, origin.toString());
     // No form can send these types, and a script of another site only after a preflight, which
     // fails.
-    if (request.method().equals(HttpMethods.POST)
-        && !List.of(Reply.JSON, Reply.BYTES)
-            .contains(request.entity().getContentType().mediaType().toString())) {
+    if (request.isPost() && !List.of(Reply.JSON, Reply.BYTES).contains(request.mediaType())) {
       throw new Refusal(415, "media-type", "send the body with Content-Type: " + Reply.JSON);
     }
   }
@@ -57,11 +62,11 @@ final class BrowserRules {
    *
    * @throws Refusal if another site sent the request
    */
-  static void checkSite(HttpRequest request) {
-    checkSite(request, "https://" + request.getHeader("Host").map(HttpHeader::value).orElse(""));
+  static void checkSite(Request request) {
+    checkSite(request, "https://" + request.header("Host").orElse(""));
   }
 
-  private static void checkSite(HttpRequest request, String origin) {
+  private static void checkSite(Request request, String origin) {
     if (!isLinkToStart(request)
         && !(isAbsentOr(request, "Sec-Fetch-Site", List.of("same-origin", "none"))
             && isAbsentOr(request, "Origin", List.of(origin)))) {
@@ -70,17 +75,13 @@ final class BrowserRules {
   }
 
   /** A link in a mail or chat may open the start page, which does nothing by being opened. */
-  private static boolean isLinkToStart(HttpRequest request) {
-    return request.method().equals(HttpMethods.GET)
-        && request.getUri().getPathString().equals("/")
-        && header(request, "Sec-Fetch-Dest").equals(Optional.of("document"));
+  private static boolean isLinkToStart(Request request) {
+    return request.isGet()
+        && request.path().equals("/")
+        && request.header("Sec-Fetch-Dest").equals(Optional.of("document"));
   }
 
-  private static boolean isAbsentOr(HttpRequest request, String name, List<String> allowed) {
-    return header(request, name).map(allowed::contains).orElse(true);
-  }
-
-  static Optional<String> header(HttpRequest request, String name) {
-    return request.getHeader(name).map(HttpHeader::value);
+  private static boolean isAbsentOr(Request request, String name, List<String> allowed) {
+    return request.header(name).map(allowed::contains).orElse(true);
   }
 }

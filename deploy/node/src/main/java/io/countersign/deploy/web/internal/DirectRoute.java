@@ -1,9 +1,7 @@
 package io.countersign.deploy.web.internal;
 
-import akka.http.javadsl.model.HttpRequest;
-import akka.http.javadsl.model.HttpResponse;
-import akka.stream.Materializer;
-import java.net.InetAddress;
+import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.coordinator.http.internal.Request;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -11,9 +9,8 @@ import java.util.concurrent.CompletionStage;
  * not be reachable with credentials that a browser sends by itself.
  */
 public interface DirectRoute {
-  boolean takes(HttpRequest request);
+  boolean takes(Request request);
 
-  /** Must not block. It consumes or discards the request's body. */
-  CompletionStage<HttpResponse> answer(
-      HttpRequest request, InetAddress caller, Materializer streams);
+  /** Must not block. */
+  CompletionStage<Reply> answer(Request request);
 }

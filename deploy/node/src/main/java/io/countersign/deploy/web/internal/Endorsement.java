@@ -1,6 +1,7 @@
 package io.countersign.deploy.web.internal;
 
 import io.countersign.client.internal.http.WebClient;
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.tls.UnjudgedTls;
 import io.countersign.protocol.engine.IdentityPublicKey;
 import io.countersign.protocol.engine.IdentitySigner;

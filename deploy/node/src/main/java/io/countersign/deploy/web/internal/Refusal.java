@@ -1,7 +1,8 @@
 package io.countersign.deploy.web.internal;
 
-import akka.http.javadsl.model.StatusCode;
-import akka.http.javadsl.model.StatusCodes;
+import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.thresholdrsa.Octets;
 import org.jspecify.annotations.Nullable;
 
 /** Ends a call to a {@link WebServer} with a problem document. The caller sees the message. */
@@ -10,6 +11,8 @@ public final class Refusal extends RuntimeException {
 
   private final int status;
   private final String code;
+
+  private record Problem(String code, String detail) {}
 
   public Refusal(int status, String code, String detail) {
     this(status, code, detail, null);
@@ -33,9 +36,9 @@ public final class Refusal extends RuntimeException {
     return new Refusal(503, "busy", "the server is stopping: try again");
   }
 
-  /** Returns true if the number is a registered status of an error. */
+  /** Returns true if the number is the status of an error. */
   public static boolean isStatus(int status) {
-    return StatusCodes.lookup(status).filter(StatusCode::isFailure).isPresent();
+    return status >= 400 && status <= 599;
   }
 
   public int status() {
@@ -47,6 +50,9 @@ public final class Refusal extends RuntimeException {
   }
 
   public Reply reply() {
-    return Reply.problem(status, code, String.valueOf(getMessage()));
+    return new Reply(
+        status,
+        Reply.PROBLEM,
+        Octets.of(Json.write(new Problem(code, String.valueOf(getMessage())))));
   }
 }

@@ -1,5 +1,6 @@
 package io.countersign.deploy.web.internal;
 
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;

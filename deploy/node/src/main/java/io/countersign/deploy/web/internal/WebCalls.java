@@ -1,17 +1,8 @@
 package io.countersign.deploy.web.internal;
 
-import akka.http.javadsl.model.ContentTypes;
-import akka.http.javadsl.model.HttpEntity;
-import akka.http.javadsl.model.HttpHeader;
-import akka.http.javadsl.model.HttpMethods;
-import akka.http.javadsl.model.HttpRequest;
-import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.model.headers.RawHeader;
-import akka.stream.KillSwitches;
-import akka.stream.Materializer;
-import akka.stream.SharedKillSwitch;
-import akka.util.ByteString;
 import io.countersign.coordinator.http.internal.Origin;
+import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.coordinator.http.internal.Request;
 import io.countersign.coordinator.http.internal.ResponseBudget;
 import io.countersign.protocol.evidence.EvidenceException;
 import java.io.IOException;
@@ -49,7 +40,6 @@ final class WebCalls {
 
   private final List<WebRoute> routes;
   private final Executor threads;
-  private final Materializer streams;
   private final CallRate rate;
   private final Function<Refusal, Reply> refusals;
   private final Optional<ResponseBudget> unread;
@@ -67,7 +57,6 @@ final class WebCalls {
   WebCalls(
       List<WebRoute> routes,
       Executor threads,
-      Materializer streams,
       Function<Refusal, Reply> refusals,
       Optional<ResponseBudget> unread,
       Clock clock) {
@@ -76,28 +65,31 @@ final class WebCalls {
     this.refusals = refusals;
     this.routes = List.copyOf(routes);
     this.threads = threads;
-    this.streams = streams;
     this.rate = new CallRate(PER_SECOND, clock);
   }
 
   /**
    * @param rules throws a {@link Refusal} if the call must not reach a route
    */
-  CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller, Runnable rules) {
-    Exchange exchange = new Exchange(request, caller);
-    if (!rate.admits(caller) || !exchange.ticket.take(running)) {
-      return CompletableFuture.completedFuture(
-          exchange.respond(refusals.apply(Refusal.tooManyCalls())));
+  CompletionStage<Reply> answer(Request request, Runnable rules) {
+    Exchange exchange = new Exchange(request);
+    if (!rate.admits(request.peer().address()) || !exchange.ticket.take(running)) {
+      return CompletableFuture.completedFuture(refusal(Refusal.tooManyCalls()));
     }
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return exchange.bounded(exchange.respond(exchange.reply(rules)));
+            return BrowserRules.withHeaders(exchange.bounded(exchange.reply(rules)));
           } finally {
             exchange.ticket.release();
           }
         },
         threads);
+  }
+
+  /** Words a refusal that is made before any route runs. */
+  Reply refusal(Refusal refusal) {
+    return BrowserRules.withHeaders(refusals.apply(refusal));
   }
 
   /** Logs only the first failures of each minute, since a stranger may be able to repeat one. */
@@ -118,16 +110,17 @@ final class WebCalls {
 
   /** One request and its answer. */
   private final class Exchange {
-    private final HttpRequest request;
+    private final Request request;
     private final InetAddress caller;
-    private final SharedKillSwitch upload = KillSwitches.shared("upload");
     private final Admissions.Ticket ticket;
-    private boolean read;
 
-    Exchange(HttpRequest request, InetAddress caller) {
+    /** Completes if the call loses its slots to another address while it waits for its body. */
+    private final CompletableFuture<Boolean> evicted = new CompletableFuture<>();
+
+    Exchange(Request request) {
       this.request = request;
-      this.caller = caller;
-      this.ticket = admissions.ticket(caller, () -> upload.abort(tooSlow()));
+      this.caller = request.peer().address();
+      this.ticket = admissions.ticket(caller, () -> evicted.complete(true));
     }
 
     Reply reply(Runnable rules) {
@@ -149,10 +142,10 @@ final class WebCalls {
     }
 
     private Reply route() throws IOException, InterruptedException {
-      String path = request.getUri().getPathString();
+      String path = request.path();
       WebRoute route =
           routes.stream()
-              .filter(one -> one.matches(request.method().value(), path))
+              .filter(one -> one.matches(request.method(), path))
               .findFirst()
               .orElseThrow(() -> Refusal.notFound("this server has no such route"));
       return route
@@ -163,15 +156,15 @@ final class WebCalls {
                   caller,
                   name ->
                       name.equals("Content-Type")
-                          ? Optional.of(request.entity().getContentType().mediaType().toString())
-                          : BrowserRules.header(request, name),
+                          ? Optional.of(request.mediaType())
+                          : request.header(name),
                   () -> body(route.maxBytes()),
-                  request.getUri().query().toMap(),
-                  ClientCertificates.of(request)));
+                  request.query().toMap(),
+                  request.peer().certificates()));
     }
 
     private byte[] body(int maxBytes) throws InterruptedException {
-      long length = request.entity().getContentLengthOption().orElse(-1);
+      long length = request.body().length().orElse(-1);
       if (length < 0 || length > maxBytes) {
         throw new Refusal(
             length < 0 ? 411 : 413,
@@ -181,25 +174,16 @@ final class WebCalls {
       if (length > SMALL_BYTES && !ticket.take(length > MEDIUM_BYTES ? large : medium)) {
         throw new Refusal(503, "busy", "the server is reading other large calls: try again");
       }
-      read = true;
-      Duration time = length > MEDIUM_BYTES ? LARGE_BODY : SMALL_BODY;
-      if (request.entity() instanceof HttpEntity.Strict whole) {
-        return whole.getData().toArray();
-      }
       ticket.startReading();
+      CompletableFuture<byte[]> reading =
+          request.body().read(maxBytes, length > MEDIUM_BYTES ? LARGE_BODY : SMALL_BODY);
+      var unused = evicted.thenRun(() -> reading.completeExceptionally(tooSlow()));
       try {
-        ByteString body =
-            request
-                .transformEntityDataBytes(upload.<ByteString>flow())
-                .entity()
-                .toStrict(time.toMillis(), maxBytes, streams)
-                .toCompletableFuture()
-                .get()
-                .getData();
+        byte[] body = reading.get();
         if (!ticket.finishReading()) {
           throw tooSlow();
         }
-        return body.toArray();
+        return body;
       } catch (ExecutionException e) {
         throw tooSlow();
       }
@@ -209,40 +193,15 @@ final class WebCalls {
       return new Refusal(408, "too-slow", "the body did not arrive in time: try again");
     }
 
-    HttpResponse bounded(HttpResponse response) {
-      if (unread.isEmpty() || !request.method().equals(HttpMethods.POST)) {
-        return response;
+    Reply bounded(Reply reply) {
+      if (unread.isEmpty() || !request.isPost()) {
+        return reply;
       }
       try {
-        return unread.get().bounded(response, Origin.of(caller, false).network());
+        return unread.get().bounded(reply, Origin.of(caller, false).network());
       } catch (Refusal e) {
-        return response(refusals.apply(e));
+        return refusals.apply(e);
       }
-    }
-
-    HttpResponse respond(Reply reply) {
-      if (!read) {
-        // Otherwise the connection is reset, and a browser never sees the reason.
-        request.discardEntityBytes(streams);
-      }
-      return response(reply);
-    }
-
-    private static HttpResponse response(Reply reply) {
-      return HttpResponse.create()
-          .withStatus(reply.status())
-          .addHeaders(
-              BrowserRules.HEADERS.stream()
-                  .filter(
-                      usual ->
-                          reply.headers().stream()
-                              .noneMatch(own -> usual.name().equals(own.getKey())))
-                  .toList())
-          .addHeaders(
-              reply.headers().stream()
-                  .<HttpHeader>map(one -> RawHeader.create(one.getKey(), one.getValue()))
-                  .toList())
-          .withEntity(ContentTypes.parse(reply.type()), reply.body().toByteArray());
     }
   }
 }

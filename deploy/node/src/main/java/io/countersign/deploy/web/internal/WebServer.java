@@ -1,16 +1,10 @@
 package io.countersign.deploy.web.internal;
 
-import akka.actor.ActorSystem;
-import akka.dispatch.Dispatchers;
-import akka.http.javadsl.model.HttpRequest;
-import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.settings.ServerSettings;
-import akka.stream.Materializer;
-import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import io.countersign.coordinator.http.internal.Allowance;
-import io.countersign.coordinator.http.internal.Listener;
+import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.coordinator.http.internal.Request;
 import io.countersign.coordinator.http.internal.ResponseBudget;
+import io.countersign.coordinator.http.internal.WebListener;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -21,7 +15,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -32,14 +25,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A web server for browsers, at one origin. It has an actor system of its own, so that its callers
- * cannot delay a node's messages.
+ * A web server for browsers at one origin, for programs, or for a standard protocol such as ACME.
  */
 public final class WebServer implements AutoCloseable {
-  /** A quarter of them may be idle, each with an unfinished head of up to 256 KiB in memory. */
+  /** A quarter of them may be idle, each with an unfinished head of up to 32 KiB in memory. */
   private static final int CONNECTIONS = 1024;
 
   /** Longer than any relayed long poll. */
@@ -51,46 +42,15 @@ public final class WebServer implements AutoCloseable {
    */
   static final Allowance.Rate TURNS = new Allowance.Rate(60, 600, 32);
 
-  private static final String SETTINGS =
-      """
-      akka {
-        loglevel = ERROR
-        stdout-loglevel = OFF
-        loggers = ["akka.event.slf4j.Slf4jLogger"]
-        log-dead-letters = off
-        daemonic = on
-        jvm-shutdown-hooks = off
-        library-extensions = []
-        java-flight-recorder.enabled = off
-        scheduler.tick-duration = 100 ms
-        actor.default-dispatcher.executor = "io.countersign.deploy.cluster.internal.FreshTasks"
-        actor.default-dispatcher.fork-join-executor { parallelism-min = 2, parallelism-max = 4 }
-        actor.internal-dispatcher = akka.actor.default-dispatcher
-        http.server {
-          server-header = ""
-          idle-timeout = 90 s
-          request-timeout = off
-          parsing {
-            max-content-length = 32m
-            # A browser sends about 20. Each may have 8 KiB, as a domain's cookies can.
-            max-header-count = 32
-            # Headers are compared as they were sent.
-            modeled-header-parsing = off
-          }
-        }
-      }
-      """;
+  /** A browser sends about 20. */
+  private static final int HEADER_LINES = 32;
 
-  /** Further settings of a server for programs. Its routes limit their bodies themselves. */
-  private static final String API =
-      """
-      akka {
-        actor.default-dispatcher.fork-join-executor.parallelism-max = 16
-        http.server.parsing { max-content-length = infinite, tls-session-info-header = on }
-      }
-      """;
+  private static final int THREADS = 4;
 
-  private final ActorSystem system;
+  /** A server for programs answers many short calls, whose TLS takes most of their time. */
+  private static final int API_THREADS = 16;
+
+  private final WebListener listener;
   private final ExecutorService threads = Executors.newCachedThreadPool(WebServer::daemon);
   private final CompletableFuture<URI> origin = new CompletableFuture<>();
 
@@ -104,43 +64,32 @@ public final class WebServer implements AutoCloseable {
       Clock clock,
       LongSupplier nanos)
       throws IOException {
-    Config settings = ConfigFactory.parseString(SETTINGS + (direct.isPresent() ? API : ""));
-    system = ActorSystem.create("web", settings.withFallback(ConfigFactory.defaultReference()));
-    Materializer streams = Materializer.matFromSystem(system);
     Optional<ResponseBudget> unread =
         direct.isEmpty() && protocol.isEmpty()
             ? Optional.of(
                 new ResponseBudget(
-                    system,
                     () ->
                         new Refusal(
                             503, "busy", "the server is sending other large answers: try again")))
             : Optional.empty();
-    WebCalls calls =
-        new WebCalls(routes, threads, streams, protocol.orElse(Refusal::reply), unread, clock);
-    Listener.Service service =
-        direct.isPresent()
-            ? new Api(calls, direct.get(), streams)
-            : new Service(calls, protocol.isEmpty());
+    WebCalls calls = new WebCalls(routes, threads, protocol.orElse(Refusal::reply), unread, clock);
+    WebListener.Service service =
+        direct.isPresent() ? new Api(calls, direct.get()) : new Service(calls, protocol.isEmpty());
     // Plain HTTP has no handshakes, and a server for programs has quotas of its own.
     Allowance.Rate rate = tls.isPresent() && direct.isEmpty() ? TURNS : Allowance.Rate.UNLIMITED;
-    var fairness =
-        new Listener.Fairness(
-            new Allowance(rate, nanos), Set.of(), Dispatchers.DefaultDispatcherId());
-    Listener listener =
-        new Listener(
-            system, ServerSettings.create(system), tls, CONNECTIONS, IDLE, service, fairness);
+    var limits =
+        new WebListener.Limits(
+            CONNECTIONS,
+            IDLE,
+            HEADER_LINES,
+            WebListener.Limits.HEAD_TIME,
+            direct.isPresent() ? API_THREADS : THREADS);
+    var fairness = new WebListener.Fairness(new Allowance(rate, nanos), Set.of());
     try {
-      int port =
-          listener
-              .bind(address.getHostString(), address.getPort())
-              .toCompletableFuture()
-              .join()
-              .localAddress()
-              .getPort();
-      origin.complete(originAt.apply(port));
-    } catch (CompletionException e) {
-      close();
+      var resolved = new InetSocketAddress(address.getHostString(), address.getPort());
+      listener = WebListener.start("web", resolved, tls, limits, fairness, service);
+      origin.complete(originAt.apply(listener.address().getPort()));
+    } catch (IOException e) {
       throw new IOException(
           "cannot listen at %s:%d: the port is in use or not allowed, or the address is not this machine's"
               .formatted(address.getHostString(), address.getPort()),
@@ -276,9 +225,13 @@ public final class WebServer implements AutoCloseable {
     return thread;
   }
 
-  private final class Service implements Listener.Service {
-    private final WebCalls calls;
+  private static Refusal unreadable(int status, String reason) {
+    return new Refusal(status, status == 500 ? "internal" : "bad-request", reason);
+  }
 
+  /** Anybody may load a page, so all callers stay strangers and share connections by address. */
+  private final class Service implements WebListener.Service {
+    private final WebCalls calls;
     private final boolean forBrowsers;
 
     Service(WebCalls calls, boolean forBrowsers) {
@@ -287,42 +240,47 @@ public final class WebServer implements AutoCloseable {
     }
 
     @Override
-    public CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller) {
+    public CompletionStage<Reply> answer(Request request) {
       return origin.thenCompose(
           own ->
               calls.answer(
-                  request,
-                  caller,
-                  forBrowsers ? () -> BrowserRules.check(request, own) : () -> {}));
+                  request, forBrowsers ? () -> BrowserRules.check(request, own) : () -> {}));
     }
 
-    /** Anybody may load a page, so idle connections are shared out by address alone. */
     @Override
-    public boolean isStranger(HttpRequest request, @Nullable HttpResponse answer) {
-      return true;
+    public Reply refusal(int status, String reason) {
+      return calls.refusal(unreadable(status, reason));
     }
   }
 
-  private record Api(WebCalls calls, DirectRoute direct, Materializer streams)
-      implements Listener.Service {
+  /** A caller is known once the direct route has served them. */
+  private record Api(WebCalls calls, DirectRoute direct) implements WebListener.Service {
     @Override
-    public CompletionStage<HttpResponse> answer(HttpRequest request, InetAddress caller) {
-      return direct.takes(request)
-          ? direct.answer(request, caller, streams)
-          : calls.answer(request, caller, () -> BrowserRules.checkSite(request));
+    public CompletionStage<Reply> answer(Request request) {
+      if (!direct.takes(request)) {
+        return calls.answer(request, () -> BrowserRules.checkSite(request));
+      }
+      return direct
+          .answer(request)
+          .thenApply(
+              reply -> {
+                if (!reply.isFailure()) {
+                  request.peer().proved();
+                }
+                return reply;
+              });
     }
 
     @Override
-    public boolean isStranger(HttpRequest request, @Nullable HttpResponse answer) {
-      return answer == null || answer.status().isFailure() || !direct.takes(request);
+    public Reply refusal(int status, String reason) {
+      return calls.refusal(unreadable(status, reason));
     }
   }
 
   /** Stops listening. A running call is not interrupted, since that would close its files. */
   @Override
   public void close() {
-    system.terminate();
-    system.getWhenTerminated().toCompletableFuture().join();
+    listener.close();
     threads.shutdown();
   }
 }

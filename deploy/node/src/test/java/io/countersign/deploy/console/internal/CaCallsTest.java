@@ -3,8 +3,8 @@ package io.countersign.deploy.console.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.Refusal;
-import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.testing.TestRing;

@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.tls.CardTls;
 import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.deploy.web.internal.NodeListener;
 import io.countersign.deploy.web.internal.Refusal;
-import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.deploy.web.internal.WebServer;
 import io.countersign.protocol.evidence.Json;

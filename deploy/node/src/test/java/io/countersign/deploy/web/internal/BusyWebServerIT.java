@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.tls.UnjudgedTls;
 import io.countersign.protocol.testing.TestPorts;

@@ -2,6 +2,7 @@ package io.countersign.deploy.web.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;

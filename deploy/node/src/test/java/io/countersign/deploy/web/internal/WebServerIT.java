@@ -3,6 +3,7 @@ package io.countersign.deploy.web.internal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.config.internal.Origin;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -22,7 +23,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class WebServerIT {
   private static final int LIMIT = 100_000;
@@ -80,10 +80,16 @@ class WebServerIT {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {"/core/", "/none.js", "/%2e%2e/Card.class", "/core%2fchannel.js", "/echo"})
-  void servesNothingElse(String path) throws Exception {
-    assertThat(send(to(path)).statusCode()).isEqualTo(404);
+  @CsvSource({
+    "/core/, 404",
+    "/none.js, 404",
+    "/%2e%2e/Card.class, 400",
+    "/core/%2e%2e/app.js, 404",
+    "/core%2fchannel.js, 404",
+    "/echo, 404"
+  })
+  void servesNothingElse(String path, int status) throws Exception {
+    assertThat(send(to(path)).statusCode()).isEqualTo(status);
   }
 
   @Test

@@ -2,7 +2,7 @@ package io.countersign.service.internal.admin;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.countersign.deploy.web.internal.Reply;
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.StaticFiles;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.engine.AgreementKey;

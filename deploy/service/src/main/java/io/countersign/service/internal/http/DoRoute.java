@@ -1,21 +1,12 @@
 package io.countersign.service.internal.http;
 
-import akka.http.javadsl.model.ContentType;
-import akka.http.javadsl.model.ContentTypes;
-import akka.http.javadsl.model.HttpEntities;
-import akka.http.javadsl.model.HttpEntity;
-import akka.http.javadsl.model.HttpHeader;
-import akka.http.javadsl.model.HttpMethods;
-import akka.http.javadsl.model.HttpRequest;
-import akka.http.javadsl.model.HttpResponse;
-import akka.stream.Materializer;
-import akka.stream.javadsl.StreamConverters;
-import akka.util.ByteString;
 import io.countersign.client.internal.CallProof;
-import io.countersign.deploy.web.internal.ClientCertificates;
+import io.countersign.coordinator.http.internal.Body;
+import io.countersign.coordinator.http.internal.Pieces;
+import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.coordinator.http.internal.Request;
 import io.countersign.deploy.web.internal.DirectRoute;
 import io.countersign.deploy.web.internal.Refusal;
-import io.countersign.deploy.web.internal.Reply;
 import io.countersign.service.internal.ServiceException;
 import io.countersign.service.internal.audit.Audit;
 import io.countersign.service.internal.logon.Peer;
@@ -31,17 +22,18 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetAddress;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,8 +57,6 @@ final class DoRoute implements DirectRoute {
 
   /** A refused stream is read this far beyond its type's limit, so its sender sees the answer. */
   private static final long DRAIN_BYTES = 64L * 1024 * 1024;
-
-  private static final int DISCARD_SECONDS = 5;
 
   private final LifeCycle service;
   private final Audit audit;
@@ -93,15 +83,13 @@ final class DoRoute implements DirectRoute {
   }
 
   @Override
-  public boolean takes(HttpRequest request) {
-    return request.method().equals(HttpMethods.POST)
-        && request.getUri().getPathString().equals("/v1/do");
+  public boolean takes(Request request) {
+    return request.isPost() && request.path().equals("/v1/do");
   }
 
   @Override
-  public CompletionStage<HttpResponse> answer(
-      HttpRequest request, InetAddress caller, Materializer materializer) {
-    Exchange exchange = new Exchange(request, caller, materializer);
+  public CompletionStage<Reply> answer(Request request) {
+    Exchange exchange = new Exchange(request);
     return CompletableFuture.supplyAsync(exchange::begin, threads.quick())
         .thenCompose(started -> started)
         .thenApply(exchange::confirmed)
@@ -109,57 +97,38 @@ final class DoRoute implements DirectRoute {
         .thenCompose(exchange::logged);
   }
 
-  private record Outcome(String name, HttpResponse response) {}
-
-  private static HttpResponse response(Reply reply) {
-    ContentType type =
-        reply.type().equals(Reply.JSON)
-            ? ContentTypes.APPLICATION_JSON
-            : ContentTypes.parse(reply.type());
-    return HttpResponse.create()
-        .withStatus(reply.status())
-        .withEntity(type, ByteString.fromArrayUnsafe(reply.body().toByteArray()));
-  }
+  private record Outcome(String name, Reply response) {}
 
   /** One call. Its steps run one after another, on various threads. */
   private final class Exchange {
-    private final HttpRequest request;
+    private final Request request;
     private final Peer peer;
-    private final Materializer materializer;
     private final CallEntry entry;
     private final List<Runnable> releases = new ArrayList<>(2);
+    private final AtomicBoolean released = new AtomicBoolean();
     private Runnable confirm = () -> {};
-    private boolean bodyTaken;
-    private CompletableFuture<?> discarded = CompletableFuture.completedFuture(null);
 
-    /** Completes when a spooled result has been sent. */
-    private CompletableFuture<?> sent = CompletableFuture.completedFuture(null);
-
-    private CompletableFuture<?> sending = sent;
-
-    Exchange(HttpRequest request, InetAddress caller, Materializer materializer) {
+    Exchange(Request request) {
       this.request = request;
-      this.peer = new Peer(caller, ClientCertificates.of(request));
-      this.materializer = materializer;
-      this.entry = new CallEntry(audit, metrics, "do", caller);
+      this.peer = new Peer(request.peer().address(), request.peer().certificates());
+      this.entry = new CallEntry(audit, metrics, "do", request.peer().address());
     }
 
     CompletionStage<Outcome> begin() {
       LifeCycle.Admission admission = service.admit();
       releases.add(admission::close);
       confirm = admission::confirm;
-      String token = ApiRoutes.bearer(header("Authorization"));
+      String token = ApiRoutes.bearer(request.header("Authorization"));
       Session session =
-          admission.unsealed().logon().verify(token, peer, header(CallProof.HEADER).orElse(null));
+          admission
+              .unsealed()
+              .logon()
+              .verify(token, peer, request.header(CallProof.HEADER).orElse(null));
       entry.admit(session);
       Operations operations = admission.unsealed().operations();
-      return request.getUri().rawQueryString().isPresent()
+      return request.target().contains("?")
           ? raw(session, operations)
           : body().thenCompose(body -> json(session, operations, body));
-    }
-
-    private Optional<String> header(String name) {
-      return request.getHeader(name).map(HttpHeader::value);
     }
 
     private CompletionStage<Outcome> json(Session session, Operations operations, byte[] body) {
@@ -200,11 +169,11 @@ final class DoRoute implements DirectRoute {
 
     private CompletionStage<Outcome> raw(Session session, Operations operations) {
       DoRequest asked =
-          DoRequest.ofQuery(request.getUri().query().toMultiMap(), header("Countersign-Signature"));
+          DoRequest.ofQuery(request.query().values(), request.header("Countersign-Signature"));
       entry.asked(asked);
       Call call = entry.call(service.policy(), session, asked.sentence());
       var unused = call.decision();
-      if (request.entity().getContentLengthOption().orElse(Long.MAX_VALUE) <= SMALL_BYTES
+      if (request.body().length().orElse(Long.MAX_VALUE) <= SMALL_BYTES
           || asked.sentence().op() == Operation.RANDOM) {
         return body().thenCompose(body -> run(call, () -> small(operations, call, asked, body)));
       }
@@ -237,17 +206,17 @@ final class DoRoute implements DirectRoute {
     private Outcome large(Operations operations, Call call, DoRequest asked) {
       Spool spool = new Spool(spoolFolder);
       releases.add(spool::close);
-      bodyTaken = true;
-      InputStream in =
-          request
-              .entity()
-              .getDataBytes()
-              .map(
-                  piece -> {
-                    entry.read(piece.size());
-                    return piece;
-                  })
-              .runWith(StreamConverters.asInputStream(BODY_TIME), materializer);
+      Pieces arriving = request.body().pieces();
+      Pieces counted =
+          () ->
+              arriving
+                  .next()
+                  .thenApply(
+                      piece -> {
+                        piece.ifPresent(bytes -> entry.read(bytes.remaining()));
+                        return piece;
+                      });
+      InputStream in = new Body(request.body().length(), counted).stream(BODY_TIME);
       try {
         Result result = stream(operations, call, asked.input(), in, spool.output());
         return result instanceof Result.Written
@@ -275,48 +244,43 @@ final class DoRoute implements DirectRoute {
       }
     }
 
-    private HttpResponse spooled(Spool spool) {
+    /** Returns a reply that keeps the call's resources until it has been sent. */
+    private Reply spooled(Spool spool) {
+      Reply empty = Reply.ok(Reply.BYTES, new byte[0]);
       long length = spool.finish();
-      if (length == 0) {
-        return response(Reply.ok(Reply.BYTES, new byte[0]));
+      try {
+        return length == 0
+            ? empty
+            : empty.streaming(
+                new Body(OptionalLong.of(length), Pieces.of(spool.input(), this::release)));
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
-      CompletableFuture<CompletionStage<?>> started = new CompletableFuture<>();
-      sending = started;
-      sent = started.thenCompose(ending -> ending);
-      var bytes =
-          StreamConverters.fromInputStream(spool::input, Spool.BUFFER_BYTES)
-              .watchTermination((unused, ending) -> started.complete(ending));
-      return HttpResponse.create()
-          .withEntity(HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, length, bytes));
     }
 
     private static Outcome outcome(Result result, Reply reply) {
-      return new Outcome(CallEntry.outcome(result), response(reply));
+      return new Outcome(CallEntry.outcome(result), reply);
     }
 
     private CompletionStage<byte[]> body() {
-      long length = request.entity().getContentLengthOption().orElse(MAX_JSON_BYTES);
+      long length = request.body().length().orElse(MAX_JSON_BYTES);
       if (length > MAX_JSON_BYTES) {
         throw tooLarge();
       }
       if (length > SMALL_BYTES) {
         take(budget, (int) length);
       }
-      bodyTaken = true;
-      if (request.entity() instanceof HttpEntity.Strict strict) {
-        return CompletableFuture.completedFuture(strict.getData().toArray());
-      }
-      return request
-          .entity()
-          .toStrict(BODY_TIME.toMillis(), MAX_JSON_BYTES, materializer)
-          .handleAsync(
-              (strict, failure) -> {
-                if (failure != null) {
-                  throw request.entity().isChunked() ? tooLarge() : incomplete();
-                }
-                return strict.getData().toArray();
-              },
-              threads.quick());
+      CompletableFuture<byte[]> reading = request.body().read(MAX_JSON_BYTES, BODY_TIME);
+      BiFunction<byte[], @Nullable Throwable, byte[]> checked =
+          (bytes, failure) -> {
+            if (failure != null) {
+              throw request.body().length().isEmpty() ? tooLarge() : incomplete();
+            }
+            return bytes;
+          };
+      return reading.isDone()
+          ? reading.handle(checked)
+          : reading.handleAsync(checked, threads.quick());
     }
 
     private void take(Semaphore limit, int permits) {
@@ -333,37 +297,28 @@ final class DoRoute implements DirectRoute {
     }
 
     Outcome refused(Throwable failure) {
-      if (!bodyTaken && header("Expect").isEmpty()) {
-        // An earlier answer closes the connection, and many clients then never see the reason.
-        discarded =
-            request
-                .discardEntityBytes(materializer)
-                .completionStage()
-                .toCompletableFuture()
-                .handle((done, ended) -> true)
-                .completeOnTimeout(false, DISCARD_SECONDS, TimeUnit.SECONDS);
-      }
       Refusal refusal = Answers.refusal(failure);
-      return new Outcome(refusal.code(), response(refusal.reply()));
+      return new Outcome(refusal.code(), refusal.reply());
     }
 
-    CompletionStage<HttpResponse> logged(Outcome outcome) {
+    CompletionStage<Reply> logged(Outcome outcome) {
       return entry
           .end(outcome.name())
-          .thenApply(synced -> outcome.response())
-          .handle(this::finish)
-          .thenCombine(discarded, (response, unused) -> response);
+          .handle(
+              (synced, failure) -> {
+                Reply reply =
+                    failure == null ? outcome.response() : Answers.refusal(failure).reply();
+                if (reply.stream().isEmpty()) {
+                  release();
+                }
+                return reply;
+              });
     }
 
-    private HttpResponse finish(HttpResponse response, @Nullable Throwable failure) {
-      if (failure != null || sent.isDone() || response.status().isFailure()) {
+    private void release() {
+      if (!released.getAndSet(true)) {
         releases.forEach(Runnable::run);
-      } else {
-        // If the connection has closed meanwhile, the sending never starts.
-        var unusedTimer = sending.orTimeout(BODY_TIME.toSeconds(), TimeUnit.SECONDS);
-        var unused = sent.whenComplete((done, ended) -> releases.forEach(Runnable::run));
       }
-      return failure == null ? response : response(Answers.refusal(failure).reply());
     }
   }
 

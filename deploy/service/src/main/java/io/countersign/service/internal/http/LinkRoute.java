@@ -1,8 +1,8 @@
 package io.countersign.service.internal.http;
 
 import io.countersign.client.internal.link.Terminal;
+import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.Refusal;
-import io.countersign.deploy.web.internal.Reply;
 import io.countersign.deploy.web.internal.WebRoute;
 import io.countersign.protocol.internal.link.ReplayCache;
 import io.countersign.protocol.internal.link.SuiteServer;

@@ -1,21 +1,20 @@
 package io.countersign.service.internal.http;
 
-import akka.http.javadsl.model.ContentTypes;
-import akka.http.javadsl.model.HttpEntities;
-import akka.http.javadsl.model.HttpHeader;
-import akka.http.javadsl.model.HttpMethods;
-import akka.http.javadsl.model.HttpRequest;
-import akka.http.javadsl.model.HttpResponse;
-import akka.http.javadsl.model.headers.RawHeader;
-import akka.stream.Materializer;
-import akka.stream.javadsl.FileIO;
 import io.countersign.client.internal.link.Delivery;
 import io.countersign.client.internal.link.Terminal;
+import io.countersign.coordinator.http.internal.Body;
+import io.countersign.coordinator.http.internal.Pieces;
+import io.countersign.coordinator.http.internal.Reply;
+import io.countersign.coordinator.http.internal.Request;
 import io.countersign.deploy.web.internal.DirectRoute;
 import io.countersign.deploy.web.internal.Refusal;
-import io.countersign.deploy.web.internal.Reply;
-import java.net.InetAddress;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -31,59 +30,52 @@ import java.util.regex.Pattern;
 record MirrorRoute(Path folder, Executor threads, DirectRoute next) implements DirectRoute {
   private static final String PREFIX = Terminal.MIRROR + "/";
   private static final Pattern RANGE = Pattern.compile("bytes=([0-9]{1,18})-");
-  private static final int CHUNK = 32 * 1024;
 
-  private static boolean isOurs(HttpRequest request) {
-    return request.method().equals(HttpMethods.GET)
-        && request.getUri().getPathString().startsWith(PREFIX);
+  private static boolean isOurs(Request request) {
+    return request.isGet() && request.path().startsWith(PREFIX);
   }
 
   @Override
-  public boolean takes(HttpRequest request) {
+  public boolean takes(Request request) {
     return isOurs(request) || next.takes(request);
   }
 
   @Override
-  public CompletionStage<HttpResponse> answer(
-      HttpRequest request, InetAddress caller, Materializer streams) {
-    if (!isOurs(request)) {
-      return next.answer(request, caller, streams);
-    }
-    request.discardEntityBytes(streams);
-    return CompletableFuture.supplyAsync(() -> file(request), threads);
+  public CompletionStage<Reply> answer(Request request) {
+    return isOurs(request)
+        ? CompletableFuture.supplyAsync(() -> file(request), threads)
+        : next.answer(request);
   }
 
-  private HttpResponse file(HttpRequest request) {
-    String name = request.getUri().getPathString().substring(PREFIX.length());
+  private Reply file(Request request) {
+    String name = request.path().substring(PREFIX.length());
     long size = Delivery.FILE.matcher(name).matches() ? folder.resolve(name).toFile().length() : 0;
     if (size == 0) {
-      return problem(Refusal.notFound("this service does not hold that package: use a mirror"));
+      return notHeld();
     }
-    Matcher range = RANGE.matcher(request.getHeader("Range").map(HttpHeader::value).orElse(""));
+    Matcher range = RANGE.matcher(request.header("Range").orElse(""));
     boolean partial = range.matches();
     long from = partial ? Long.parseLong(range.group(1)) : 0;
     if (from >= size) {
-      return problem(new Refusal(416, "bad-range", "the file has " + size + " bytes"))
-          .addHeader(RawHeader.create("Content-Range", "bytes */" + size));
+      return new Refusal(416, "bad-range", "the file has " + size + " bytes")
+          .reply()
+          .with("Content-Range", "bytes */" + size);
     }
-    HttpResponse whole =
-        HttpResponse.create()
-            .addHeader(RawHeader.create("Accept-Ranges", "bytes"))
-            .withEntity(
-                HttpEntities.create(
-                    ContentTypes.APPLICATION_OCTET_STREAM,
-                    size - from,
-                    FileIO.fromPath(folder.resolve(name), CHUNK, from)));
-    String sent = "bytes " + from + "-" + (size - 1) + "/" + size;
-    return partial
-        ? whole.withStatus(206).addHeader(RawHeader.create("Content-Range", sent))
-        : whole;
+    Reply head =
+        new Reply(partial ? 206 : 200, Reply.BYTES, Octets.EMPTY).with("Accept-Ranges", "bytes");
+    if (partial) {
+      head = head.with("Content-Range", "bytes " + from + "-" + (size - 1) + "/" + size);
+    }
+    try {
+      InputStream in =
+          Channels.newInputStream(Files.newByteChannel(folder.resolve(name)).position(from));
+      return head.streaming(new Body(OptionalLong.of(size - from), Pieces.of(in, () -> {})));
+    } catch (IOException removedMeanwhile) {
+      return notHeld();
+    }
   }
 
-  private static HttpResponse problem(Refusal refusal) {
-    Reply reply = refusal.reply();
-    return HttpResponse.create()
-        .withStatus(reply.status())
-        .withEntity(ContentTypes.parse(reply.type()), reply.body().toByteArray());
+  private static Reply notHeld() {
+    return Refusal.notFound("this service does not hold that package: use a mirror").reply();
   }
 }

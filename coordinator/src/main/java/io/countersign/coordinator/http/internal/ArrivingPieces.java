@@ -1,0 +1,101 @@
+package io.countersign.coordinator.http.internal;
+
+import io.countersign.coordinator.http.internal.BodyException.Reason;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeoutException;
+import org.eclipse.jetty.io.Content;
+import org.eclipse.jetty.util.BufferUtil;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The pieces of a request's body, as Jetty reads them from the network. Thread-safe, because a
+ * deadline may end the exchange while another thread reads.
+ */
+final class ArrivingPieces implements Pieces {
+  /** How far the body has been read. */
+  enum State {
+    UNTOUCHED,
+    /** A route has read a part, and asks for no more. */
+    PARTLY_READ,
+    /** A piece was asked for, and has not come. */
+    WAITING,
+    ENDED,
+    /** It failed, or the exchange is over. */
+    CLOSED
+  }
+
+  private final Content.Source source;
+  private final Runnable onProgress;
+  private State state;
+
+  /**
+   * @param onProgress runs after each piece
+   */
+  ArrivingPieces(Content.Source source, boolean empty, Runnable onProgress) {
+    this.source = source;
+    this.onProgress = onProgress;
+    this.state = empty ? State.ENDED : State.UNTOUCHED;
+  }
+
+  synchronized State state() {
+    return state;
+  }
+
+  @Override
+  public CompletableFuture<Optional<ByteBuffer>> next() {
+    CompletableFuture<Optional<ByteBuffer>> piece = new CompletableFuture<>();
+    deliver(piece);
+    return piece;
+  }
+
+  /** Completes the piece outside the lock, because that runs its reader's code. */
+  private void deliver(CompletableFuture<Optional<ByteBuffer>> piece) {
+    try {
+      ByteBuffer bytes = readOrAwait(() -> deliver(piece));
+      if (bytes != null) {
+        piece.complete(Optional.of(bytes).filter(ByteBuffer::hasRemaining));
+      }
+    } catch (BodyException e) {
+      piece.completeExceptionally(e);
+    }
+  }
+
+  /**
+   * Returns a copy of what has arrived, which is empty at the end; or null after asking for more.
+   */
+  private synchronized @Nullable ByteBuffer readOrAwait(Runnable onArrival) throws BodyException {
+    while (state != State.ENDED) {
+      if (state == State.CLOSED) {
+        throw new BodyException(Reason.BROKEN);
+      }
+      Content.Chunk chunk = source.read();
+      if (chunk == null) {
+        state = State.WAITING;
+        source.demand(onArrival);
+        return null;
+      }
+      if (Content.Chunk.isFailure(chunk)) {
+        state = State.CLOSED;
+        boolean silent = chunk.getFailure() instanceof TimeoutException;
+        throw new BodyException(silent ? Reason.TOO_SLOW : Reason.BROKEN);
+      }
+      ByteBuffer bytes = ByteBuffer.wrap(BufferUtil.toArray(chunk.getByteBuffer()));
+      chunk.release();
+      state = chunk.isLast() ? State.ENDED : State.PARTLY_READ;
+      if (bytes.hasRemaining()) {
+        onProgress.run();
+        return bytes;
+      }
+    }
+    return BufferUtil.EMPTY_BUFFER;
+  }
+
+  /** Ends all reading, and returns the state before. */
+  synchronized State stop() {
+    State before = state;
+    state = State.CLOSED;
+    return before;
+  }
+}

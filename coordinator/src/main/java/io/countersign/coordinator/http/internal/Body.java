@@ -1,0 +1,176 @@
+package io.countersign.coordinator.http.internal;
+
+import io.countersign.coordinator.http.internal.BodyException.Reason;
+import io.countersign.protocol.thresholdrsa.Octets;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The body of a request or of a streamed reply. It can be read once. A request's body stays in the
+ * network until a route reads it, so the route can check its caller first.
+ *
+ * @param length empty if the body is sent in chunks
+ */
+public record Body(OptionalLong length, Pieces pieces) {
+  public static Body of(Octets bytes) {
+    return new Body(OptionalLong.of(bytes.length()), Pieces.of(bytes.asBuffer()));
+  }
+
+  public boolean isEmpty() {
+    return length.orElse(-1) == 0;
+  }
+
+  /**
+   * Collects the whole body without blocking. To stop early, complete the result.
+   *
+   * @return is done at once if the body has arrived already; fails with {@link BodyException}
+   */
+  public CompletableFuture<byte[]> read(long maxBytes, Duration time) {
+    return new Reading(pieces, maxBytes, /* keeps= */ true).start(time);
+  }
+
+  /** Reads the rest of the body and drops it. The result fails as that of {@link #read} does. */
+  CompletableFuture<?> discard(Duration time) {
+    return new Reading(pieces, Long.MAX_VALUE, /* keeps= */ false).start(time);
+  }
+
+  /**
+   * Returns a blocking stream of the body, which throws {@link BodyException}.
+   *
+   * @param silence the longest wait for a piece
+   */
+  public InputStream stream(Duration silence) {
+    return new Blocking(pieces, silence);
+  }
+
+  private static BodyException asBodyException(@Nullable Throwable failure) {
+    Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+    return cause instanceof BodyException known ? known : new BodyException(Reason.BROKEN);
+  }
+
+  /** Takes pieces until the last. Memory grows as they arrive, and not by the declared length. */
+  private static final class Reading {
+    private final Pieces pieces;
+    private final boolean keeps;
+    private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
+    private final CompletableFuture<byte[]> result = new CompletableFuture<>();
+    private long allowed;
+    private long deadline;
+
+    Reading(Pieces pieces, long maxBytes, boolean keeps) {
+      this.pieces = pieces;
+      this.allowed = maxBytes;
+      this.keeps = keeps;
+    }
+
+    CompletableFuture<byte[]> start(Duration time) {
+      deadline = System.nanoTime() + time.toNanos();
+      takeArrived();
+      if (!result.isDone()) {
+        // The copy completes with the result, which cancels its timer.
+        var unused =
+            result
+                .copy()
+                .orTimeout(time.toMillis(), TimeUnit.MILLISECONDS)
+                .whenComplete(
+                    (bytes, late) -> {
+                      if (!result.isDone()) {
+                        result.completeExceptionally(new BodyException(Reason.TOO_SLOW));
+                      }
+                    });
+      }
+      return result;
+    }
+
+    /** A loop, because a callback for each piece that has arrived could overflow the stack. */
+    private void takeArrived() {
+      while (!result.isDone()) {
+        CompletableFuture<?> taken = pieces.next().thenAccept(this::take).exceptionally(this::fail);
+        if (!taken.isDone()) {
+          var unused = taken.thenRun(this::takeArrived);
+          return;
+        }
+      }
+    }
+
+    private void take(Optional<ByteBuffer> piece) {
+      allowed -= piece.map(ByteBuffer::remaining).orElse(0);
+      if (piece.isEmpty()) {
+        result.complete(kept.toByteArray());
+      } else if (allowed < 0) {
+        result.completeExceptionally(new BodyException(Reason.TOO_LARGE));
+      } else if (System.nanoTime() - deadline > 0) {
+        result.completeExceptionally(new BodyException(Reason.TOO_SLOW));
+      } else if (keeps) {
+        byte[] bytes = new byte[piece.get().remaining()];
+        piece.get().get(bytes);
+        kept.writeBytes(bytes);
+      }
+    }
+
+    private @Nullable Void fail(Throwable failure) {
+      result.completeExceptionally(asBodyException(failure));
+      return null;
+    }
+  }
+
+  /** Waits for each piece on the reading thread. */
+  private static final class Blocking extends InputStream {
+    private final Pieces pieces;
+    private final Duration silence;
+    private Optional<ByteBuffer> piece = Optional.of(ByteBuffer.allocate(0));
+    private @Nullable BodyException failure;
+
+    Blocking(Pieces pieces, Duration silence) {
+      this.pieces = pieces;
+      this.silence = silence;
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int read(byte[] into, int from, int wanted) throws IOException {
+      while (wanted > 0 && piece.isPresent() && !piece.get().hasRemaining()) {
+        piece = awaitPiece();
+      }
+      if (piece.isEmpty()) {
+        return -1;
+      }
+      int count = Math.min(wanted, piece.get().remaining());
+      piece.get().get(into, from, count);
+      return count;
+    }
+
+    /** A failure is final, because the piece that was asked for may still come. */
+    private Optional<ByteBuffer> awaitPiece() throws BodyException {
+      if (failure == null) {
+        try {
+          return pieces.next().get(silence.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+          failure = new BodyException(Reason.TOO_SLOW);
+        } catch (ExecutionException e) {
+          failure = asBodyException(e.getCause());
+        } catch (InterruptedException e) {
+          Thread.currentThread().interrupt();
+          failure = new BodyException(Reason.BROKEN);
+        }
+      }
+      throw failure;
+    }
+  }
+}

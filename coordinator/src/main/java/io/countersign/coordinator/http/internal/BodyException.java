@@ -1,0 +1,27 @@
+package io.countersign.coordinator.http.internal;
+
+import java.io.IOException;
+
+/** A {@link Body} could not be read. */
+public final class BodyException extends IOException {
+  private static final long serialVersionUID = 1L;
+
+  /** The causes, each of which has an HTTP status of its own. */
+  public enum Reason {
+    TOO_LARGE,
+    TOO_SLOW,
+    /** Its chunks or trailer are malformed or over their limits, or its connection has ended. */
+    BROKEN
+  }
+
+  private final Reason reason;
+
+  public BodyException(Reason reason) {
+    super(reason.name());
+    this.reason = reason;
+  }
+
+  public Reason reason() {
+    return reason;
+  }
+}

@@ -1,0 +1,172 @@
+package io.countersign.coordinator.http.internal;
+
+import io.countersign.coordinator.http.internal.ArrivingPieces.State;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiConsumer;
+import org.eclipse.jetty.http.HttpField;
+import org.eclipse.jetty.http.HttpFields;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.io.EofException;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.server.handler.ErrorHandler;
+import org.eclipse.jetty.util.Callback;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One request and its reply. It waits for the request's turn, asks the service, sends the reply,
+ * and then drops what is left of the request's body.
+ */
+final class Exchange {
+  /**
+   * How long the rest of a refused body is read. Closing at once would reset the connection, and a
+   * client that is still sending would never see the reason.
+   */
+  private static final Duration LINGER = Duration.ofSeconds(10);
+
+  private final org.eclipse.jetty.server.Request in;
+  private final Response out;
+  private final Callback done;
+  private final WebListener.Service service;
+  private final StrictConnection connection;
+  private final MeteredSocket socket;
+  private final ArrivingPieces arriving;
+  private final Body body;
+  private volatile boolean proved;
+
+  Exchange(
+      org.eclipse.jetty.server.Request in,
+      Response out,
+      Callback done,
+      WebListener.Service service) {
+    this.in = in;
+    this.out = out;
+    this.done = done;
+    this.service = service;
+    this.connection = (StrictConnection) in.getConnectionMetaData().getConnection();
+    this.socket = connection.socket();
+    OptionalLong length =
+        in.getHeaders().contains(HttpHeader.TRANSFER_ENCODING)
+            ? OptionalLong.empty()
+            : OptionalLong.of(Math.max(0, in.getLength()));
+    this.arriving = new ArrivingPieces(in, length.orElse(-1) == 0, socket::progressed);
+    this.body = new Body(length, arriving);
+  }
+
+  /** Sends, in the service's words, the refusal of a request that Jetty could not parse. */
+  void reportJettysRefusal() {
+    int status = out.getStatus();
+    String reason =
+        switch (status) {
+          case HttpStatus.URI_TOO_LONG_414, HttpStatus.REQUEST_HEADER_FIELDS_TOO_LARGE_431 ->
+              connection.headLimits();
+          default -> Objects.toString(in.getAttribute(ErrorHandler.ERROR_MESSAGE), "");
+        };
+    ReplySender.send(service.refusal(status, reason), in.getMethod(), out, done);
+  }
+
+  void serve() {
+    // A route has its own deadlines, so the silence of a long poll must not fail it.
+    in.addIdleTimeoutListener(silence -> false);
+    Peer peer = new Peer(socket.client(), connection.session(), this::onProof);
+    boolean known = service.isKnown(peer);
+    if (known) {
+      socket.proved();
+    }
+    whenDone(socket.requestArrived(), (turn, never) -> ask(peer, known));
+  }
+
+  private void onProof() {
+    proved = true;
+    socket.proved();
+  }
+
+  private void ask(Peer peer, boolean known) {
+    socket.answering();
+    whenDone(
+        CompletableFuture.completedFuture(peer).thenCompose(this::answer),
+        (answer, failure) -> {
+          Reply reply = answer != null ? answer : failed(failure);
+          socket.answered(/* stranger= */ !known && (!proved || reply.isFailure()));
+          send(reply);
+        });
+  }
+
+  private CompletionStage<Reply> answer(Peer peer) {
+    List<Map.Entry<String, String>> headers = new ArrayList<>();
+    for (HttpField field : in.getHeaders()) {
+      headers.add(Map.entry(field.getName(), Objects.toString(field.getValue(), "")));
+    }
+    Request request;
+    try {
+      request = Request.of(in.getMethod(), in.getHttpURI().getPathQuery(), headers, body, peer);
+    } catch (IllegalArgumentException e) {
+      return CompletableFuture.completedFuture(
+          service.refusal(
+              HttpStatus.BAD_REQUEST_400, "a percent sign in the URL begins no escape"));
+    }
+    return service.answer(request);
+  }
+
+  private Reply failed(@Nullable Throwable failure) {
+    LoggerFactory.getLogger(WebListener.class).error("a request could not be answered", failure);
+    return service.refusal(HttpStatus.INTERNAL_SERVER_ERROR_500, "see the server's log");
+  }
+
+  /**
+   * Goes on with the listener's threads, so that an actor or a log's writer does none of its work.
+   */
+  private <T> void whenDone(
+      CompletableFuture<T> stage, BiConsumer<@Nullable T, @Nullable Throwable> next) {
+    Executor threads = stage.isDone() ? Runnable::run : in.getComponents().getExecutor();
+    var unused =
+        stage.handleAsync(
+            (value, failure) -> {
+              try {
+                next.accept(value, failure);
+              } catch (RuntimeException e) {
+                done.failed(e);
+              }
+              return true;
+            },
+            threads);
+  }
+
+  private void send(Reply reply) {
+    State state = arriving.state();
+    HttpFields headers = in.getHeaders();
+    // A client that waits for "100 Continue" sends no body unless a route asks for it.
+    boolean sendsRest =
+        state == State.PARTLY_READ
+            || (state == State.UNTOUCHED && !headers.contains(HttpHeader.EXPECT));
+    // Only the rest of a body with a stated length is sure to end.
+    if (state != State.ENDED && !(sendsRest && body.length().isPresent())) {
+      out.getHeaders().put(HttpFields.CONNECTION_CLOSE);
+    }
+    Runnable afterSending =
+        sendsRest ? () -> whenDone(body.discard(LINGER), (end, late) -> finish()) : this::finish;
+    ReplySender.send(reply, in.getMethod(), out, Callback.from(afterSending, this::abort));
+  }
+
+  private void finish() {
+    if (arriving.stop() == State.WAITING) {
+      done.failed(new EofException("the body did not arrive"));
+    } else {
+      done.succeeded();
+    }
+  }
+
+  private void abort(Throwable failure) {
+    arriving.stop();
+    done.failed(failure);
+  }
+}

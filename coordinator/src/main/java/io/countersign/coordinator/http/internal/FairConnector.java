@@ -1,0 +1,149 @@
+package io.countersign.coordinator.http.internal;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import org.eclipse.jetty.io.Connection;
+import org.eclipse.jetty.io.EndPoint;
+import org.eclipse.jetty.io.ManagedSelector;
+import org.eclipse.jetty.io.SocketChannelEndPoint;
+import org.eclipse.jetty.io.ssl.SslConnection;
+import org.eclipse.jetty.server.AbstractConnectionFactory;
+import org.eclipse.jetty.server.Connector;
+import org.eclipse.jetty.server.HttpConfiguration;
+import org.eclipse.jetty.server.ProxyConnectionFactory;
+import org.eclipse.jetty.server.Server;
+import org.eclipse.jetty.server.ServerConnector;
+
+/**
+ * Accepts a listener's connections, and stacks their protocols: a PROXY header if the peer is a
+ * listed proxy, the {@link Entrance}, TLS and HTTP.
+ *
+ * <p>Jetty's own limit stops accepting, so idle connections could lock everyone out. This connector
+ * keeps accepting and has the {@link ConnectionTable} evict old ones, below TLS and so without
+ * their peers' cooperation.
+ */
+final class FairConnector extends ServerConnector {
+  static final int SELECTORS = 1;
+
+  /** The interval at which waiting connections get turns. */
+  static final Duration TICK = Duration.ofMillis(100);
+
+  /** Linux's own limit. A client that finds the backlog full waits a second before it retries. */
+  private static final int BACKLOG = 4096;
+
+  private static final int MAX_PROXY_HEADER_BYTES = 4096;
+  private static final String ENTRANCE = "entrance";
+
+  private final Optional<Supplier<SSLEngine>> tls;
+  private final WebListener.Limits limits;
+  private final WebListener.Fairness fairness;
+  private final ConnectionTable table;
+  private final HttpConfiguration http = StrictConnection.configuration();
+  private final ProxyConnectionFactory proxyHeaders = new ProxyConnectionFactory(ENTRANCE);
+  private final AtomicBoolean ticking = new AtomicBoolean();
+
+  FairConnector(
+      Server server,
+      Optional<Supplier<SSLEngine>> tls,
+      WebListener.Limits limits,
+      WebListener.Fairness fairness) {
+    super(server, /* acceptors= */ 0, SELECTORS);
+    this.tls = tls;
+    this.limits = limits;
+    this.fairness = fairness;
+    this.table = new ConnectionTable(limits.connections(), fairness.allowance()::knows);
+    proxyHeaders.setMaxProxyHeader(MAX_PROXY_HEADER_BYTES);
+    // Without a header, Jetty goes on with the next factory of this list.
+    setConnectionFactories(List.of(proxyHeaders, new Entrances()));
+    setDefaultProtocol(ENTRANCE);
+    setAcceptQueueSize(BACKLOG);
+    setIdleTimeout(limits.idle().toMillis());
+  }
+
+  @Override
+  protected SocketChannelEndPoint newEndPoint(
+      SocketChannel channel, ManagedSelector selector, SelectionKey key) throws IOException {
+    InetAddress peer = ((InetSocketAddress) channel.getRemoteAddress()).getAddress();
+    MeteredSocket socket =
+        new MeteredSocket(channel, selector, key, this, peer, fairness.proxies().contains(peer));
+    socket.setIdleTimeout(getIdleTimeout());
+    return socket;
+  }
+
+  ConnectionTable table() {
+    return table;
+  }
+
+  Allowance allowance() {
+    return fairness.allowance();
+  }
+
+  /** Returns the turn, and sees to it that it comes. */
+  CompletableFuture<Boolean> awaited(CompletableFuture<Boolean> turn) {
+    if (!turn.isDone()) {
+      tick();
+    }
+    return turn;
+  }
+
+  /** Gives out turns for as long as connections wait, so that an idle listener needs no timer. */
+  private void tick() {
+    if (allowance().hasWaiting() && ticking.compareAndSet(false, true)) {
+      getScheduler()
+          .schedule(
+              () -> {
+                ticking.set(false);
+                allowance().admit();
+                tick();
+              },
+              TICK);
+    }
+  }
+
+  /** Returns HTTP, inside TLS if the listener has that. */
+  private Connection afterEntrance(EndPoint outer, MeteredSocket socket) {
+    if (tls.isEmpty()) {
+      return new StrictConnection(http, this, outer, socket, Optional.empty(), limits);
+    }
+    // The engine comes ready-made. So Jetty compares no SNI name with the certificate, which
+    // clients pin.
+    SSLEngine engine = tls.get().get();
+    SslConnection secure =
+        new SslConnection(
+            getByteBufferPool(), getExecutor(), /* sslContextFactory= */ null, outer, engine);
+    secure.setRenegotiationAllowed(false);
+    EndPoint inner = secure.getSslEndPoint();
+    inner.setConnection(
+        new StrictConnection(http, this, inner, socket, Optional.of(engine), limits));
+    return secure;
+  }
+
+  /** Is asked first for each socket, and for a proxy's socket again after the PROXY header. */
+  private final class Entrances extends AbstractConnectionFactory {
+    Entrances() {
+      super(ENTRANCE);
+    }
+
+    @Override
+    public Connection newConnection(Connector connector, EndPoint endPoint) {
+      boolean hasHeader = endPoint instanceof ProxyConnectionFactory.ProxyEndPoint;
+      MeteredSocket socket =
+          (MeteredSocket) (hasHeader ? ((EndPoint.Wrapper) endPoint).unwrap() : endPoint);
+      if (socket.beginProxyHeader()) {
+        return proxyHeaders.newConnection(connector, endPoint);
+      }
+      socket.identify(endPoint.getRemoteSocketAddress(), hasHeader);
+      return new Entrance(endPoint, connector, socket, () -> afterEntrance(endPoint, socket));
+    }
+  }
+}

@@ -1,0 +1,158 @@
+package io.countersign.coordinator.http.internal;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import org.eclipse.jetty.io.ManagedSelector;
+import org.eclipse.jetty.io.SocketChannelEndPoint;
+
+/**
+ * One TCP connection, with its place in the {@link ConnectionTable} and its account in the {@link
+ * Allowance}. It reads nothing while it waits for a turn.
+ */
+final class MeteredSocket extends SocketChannelEndPoint {
+  /**
+   * The most bytes that may come without ending a head or adding to a body. Jetty itself sets no
+   * limit on a chunk's extensions or on TLS messages, and would read them for ever.
+   */
+  static final int MAX_OVERHEAD_BYTES = 256 * 1024;
+
+  private final FairConnector connector;
+  private final ConnectionTable.Caller place;
+  private final AtomicLong overhead = new AtomicLong();
+  private volatile InetAddress client;
+  private volatile Allowance.Ticket ticket;
+  private volatile CompletableFuture<Boolean> turn = CompletableFuture.completedFuture(true);
+  private volatile boolean mayHaveProxyHeader;
+  private volatile boolean charging;
+  private volatile boolean hasAsked;
+
+  MeteredSocket(
+      SocketChannel channel,
+      ManagedSelector selector,
+      SelectionKey key,
+      FairConnector connector,
+      InetAddress peer,
+      boolean fromProxy) {
+    super(channel, selector, key, connector.getScheduler());
+    this.connector = connector;
+    this.client = peer;
+    this.mayHaveProxyHeader = fromProxy;
+    this.ticket = connector.allowance().open(Origin.of(peer, false));
+    this.place = new ConnectionTable.Caller(Origin.of(peer, fromProxy), this::close);
+  }
+
+  @Override
+  public void onOpen() {
+    super.onOpen();
+    connector.table().accepted(place);
+  }
+
+  @Override
+  public void onClose(Throwable cause) {
+    ticket.close();
+    connector.table().closed(place);
+    super.onClose(cause);
+  }
+
+  /** Returns true at the first call for a listed proxy's connection, and false otherwise. */
+  boolean beginProxyHeader() {
+    boolean first = mayHaveProxyHeader;
+    mayHaveProxyHeader = false;
+    return first;
+  }
+
+  /**
+   * Notes whose connection this is.
+   *
+   * @param named the client. A proxy may name no IP address, and then counts as its own client
+   */
+  void identify(SocketAddress named, boolean proxied) {
+    if (named instanceof InetSocketAddress address && !address.isUnresolved()) {
+      client = address.getAddress();
+    }
+    Origin origin = Origin.of(client, proxied);
+    ticket = connector.allowance().open(origin);
+    connector.table().identified(place, origin);
+  }
+
+  InetAddress client() {
+    return client;
+  }
+
+  /** Asks for the turn that the first bytes and the handshake need. */
+  CompletableFuture<Boolean> firstTurn(int bytes) {
+    return connector.awaited(ticket.read(bytes));
+  }
+
+  /** Notes that the first turn has come. From now on, each read is charged. */
+  void entered() {
+    charging = true;
+    connector.table().handshakeStarted(place);
+  }
+
+  @Override
+  public int fill(ByteBuffer buffer) throws IOException {
+    if (!turn.isDone()) {
+      return 0;
+    }
+    int count = super.fill(buffer);
+    if (count > 0 && charging) {
+      if (overhead.addAndGet(count) > MAX_OVERHEAD_BYTES) {
+        throw new IOException("too many bytes that belong to no head or body");
+      }
+      turn = connector.awaited(ticket.read(count));
+    }
+    return count;
+  }
+
+  @Override
+  protected void needsFillInterest() {
+    var unused = turn.thenRun(super::needsFillInterest);
+  }
+
+  /** Only a connection that has made a request stays open by sending, so handshakes must end. */
+  @Override
+  public void notIdle() {
+    if (hasAsked) {
+      super.notIdle();
+    }
+  }
+
+  /** Notes that a head has ended or a body has grown. */
+  void progressed() {
+    overhead.set(0);
+  }
+
+  /** Notes that a request has arrived, and asks for the turn that it needs. */
+  CompletableFuture<Boolean> requestArrived() {
+    hasAsked = true;
+    notIdle();
+    progressed();
+    return connector.awaited(ticket.call());
+  }
+
+  /** Frees the connection from taking turns, because its client has shown credentials. */
+  void proved() {
+    ticket.proved();
+  }
+
+  void answering() {
+    connector.table().requestArrived(place);
+  }
+
+  /** Notes that the reply is ready. A stranger's connection is the first to be evicted. */
+  void answered(boolean stranger) {
+    if (stranger) {
+      connector.table().answeredStranger(place);
+    } else {
+      connector.table().answered(place);
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package io.countersign.coordinator.http.internal;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.eclipse.jetty.http.HttpHeader;
+import org.eclipse.jetty.http.HttpStatus;
+import org.eclipse.jetty.server.Response;
+import org.eclipse.jetty.util.BufferUtil;
+import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.IteratingNestedCallback;
+
+/** Writes a {@link Reply} piece by piece, and asks for a piece only when the last is written. */
+final class ReplySender extends IteratingNestedCallback {
+  private final Pieces pieces;
+  private final Response out;
+
+  /** The bytes that are left, so that the last piece can end the reply without a further write. */
+  private long left;
+
+  private boolean ended;
+
+  private ReplySender(Body body, Response out, Callback done) {
+    super(done);
+    this.pieces = body.pieces();
+    this.out = out;
+    this.left = body.length().orElse(Long.MAX_VALUE);
+  }
+
+  /**
+   * @param method that of the request
+   * @param done is completed after the reply's body is closed
+   */
+  static void send(Reply reply, String method, Response out, Callback done) {
+    Body body = reply.content();
+    Callback closing = Callback.from(body.pieces()::close, done);
+    out.setStatus(reply.status());
+    reply.headers().forEach(header -> out.getHeaders().add(header.getKey(), header.getValue()));
+    boolean hasBody = !HttpStatus.hasNoBody(reply.status());
+    if (hasBody) {
+      body.length().ifPresent(length -> out.getHeaders().put(HttpHeader.CONTENT_LENGTH, length));
+    }
+    if (hasBody && !reply.type().isEmpty()) {
+      out.getHeaders().put(HttpHeader.CONTENT_TYPE, reply.type());
+    }
+    if (hasBody && !method.equals("HEAD")) {
+      new ReplySender(body, out, closing).iterate();
+    } else {
+      out.write(/* last= */ true, BufferUtil.EMPTY_BUFFER, closing);
+    }
+  }
+
+  @Override
+  protected Action process() {
+    if (ended) {
+      return Action.SUCCEEDED;
+    }
+    var unused =
+        pieces
+            .next()
+            .thenAccept(this::write)
+            .whenComplete(
+                (written, failure) -> {
+                  if (failure != null) {
+                    failed(failure);
+                  }
+                });
+    return Action.SCHEDULED;
+  }
+
+  private void write(Optional<ByteBuffer> piece) {
+    ByteBuffer bytes = piece.orElse(BufferUtil.EMPTY_BUFFER);
+    left -= bytes.remaining();
+    ended = piece.isEmpty() || left == 0;
+    out.write(ended, bytes, this);
+  }
+}

@@ -1,0 +1,85 @@
+package io.countersign.coordinator.http.internal.routes;
+
+import io.countersign.coordinator.ArchivedRequest;
+import io.countersign.coordinator.CoordinatorCommand.NotFound;
+import io.countersign.coordinator.CoordinatorCommand.Reply;
+import io.countersign.coordinator.http.HttpSetup;
+import io.countersign.coordinator.internal.history.HistoryEntry;
+import io.countersign.coordinator.internal.history.RequestHistory;
+import io.countersign.coordinator.internal.retention.ArchiveBatch;
+import io.countersign.protocol.evidence.SignedRequest;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+
+/**
+ * Answers from the archives for a request that has left the journal.
+ *
+ * @param disk the executor for blocking work
+ */
+record ArchivedReplies(HttpSetup setup, RequestHistory history, Executor disk) {
+  /** Returns the requester's archived request in place of {@link NotFound}, if there is one. */
+  CompletionStage<Reply> orArchived(Reply reply, String requester) {
+    if (!(reply instanceof NotFound missing) || !history.hasArchived()) {
+      return CompletableFuture.completedFuture(reply);
+    }
+    return HistoryRoutes.available(history.ended(requester, missing.id().hex()))
+        .thenApplyAsync(
+            ended ->
+                ended
+                    .filter(one -> one.entry().requester().equals(requester))
+                    .map(this::found)
+                    .orElse(reply),
+            disk);
+  }
+
+  /** Returns the requester's ended requests with this id prefix; none if nothing is archived. */
+  CompletionStage<List<RequestIds.Match>> startingWith(String prefix, String requester) {
+    if (!history.hasArchived()) {
+      return CompletableFuture.completedFuture(List.of());
+    }
+    return HistoryRoutes.available(history.startingWith(requester, prefix, RequestIds.MATCHES_MAX))
+        .thenApply(
+            entries ->
+                entries.stream()
+                    .map(one -> new RequestIds.Match(one.id(), one.name(), one.state()))
+                    .distinct()
+                    .toList());
+  }
+
+  /**
+   * Submits a request unless it is in an archive. A clock that was ahead can have archived one that
+   * is still valid, and it must not be signed again (I6).
+   */
+  CompletionStage<Reply> unlessArchived(
+      SignedRequest signed, Supplier<CompletionStage<Reply>> submit) {
+    long earliestEnd = signed.request().notBefore() - SignedRequest.CLOCK_SKEW_SECONDS;
+    if (!history.mayHaveArchivedSince(earliestEnd)) {
+      return submit.get();
+    }
+    // They do not queue behind the requester's own searches.
+    String caller = "submissions of " + signed.request().requester();
+    return HistoryRoutes.available(history.ended(caller, signed.id().hex()))
+        .thenComposeAsync(
+            ended ->
+                ended.isEmpty()
+                    ? submit.get()
+                    : CompletableFuture.completedFuture(found(ended.get())),
+            disk);
+  }
+
+  private Reply found(RequestHistory.Ended ended) {
+    if (ended.events().isEmpty()) {
+      throw gone(ended.entry());
+    }
+    return ArchivedRequest.found(ended.events(), setup.ring(), setup.clock().instant());
+  }
+
+  static Problem gone(HistoryEntry entry) {
+    return Problem.notFound(
+        "request %s%s. Its name is %s or later"
+            .formatted(entry.id(), HistoryRoutes.GONE, ArchiveBatch.stem(entry.ended())));
+  }
+}

@@ -1,0 +1,234 @@
+package io.countersign.coordinator.http.internal.routes;
+
+import static io.countersign.coordinator.http.internal.routes.ApiFixture.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.countersign.coordinator.MandateSamples;
+import io.countersign.coordinator.RequestView;
+import io.countersign.coordinator.internal.history.RequestHistory;
+import io.countersign.coordinator.internal.request.OversightViews;
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Dissent;
+import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.evidence.internal.request.Mandate;
+import io.countersign.protocol.testing.TestPeople;
+import io.countersign.protocol.testing.TestRing;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests batches and grants through the API. */
+class MandateApiIT {
+  private static final TestRing RING = TestRing.shared(2, 3, 2, 2);
+  private static final String REQUESTS = "/v1/requests";
+
+  private static ApiFixture api;
+
+  private final MandateSamples samples = new MandateSamples(RING, Instant.now());
+
+  @BeforeAll
+  static void start(@TempDir Path folder) throws Exception {
+    api = new ApiFixture(RING, new byte[1], folder, "agents-1", "agents-2", "agents-3");
+  }
+
+  @AfterAll
+  static void end() throws Exception {
+    api.end();
+  }
+
+  private static String approved(Mandate mandate) throws Exception {
+    return approved(api, mandate);
+  }
+
+  private static String approved(ApiFixture api, Mandate mandate) throws Exception {
+    String id = mandate.parent().id().hex();
+    api.send(REQUESTS, MandateSamples.body(mandate.parent(), mandate.content(), Map.of()), "");
+    for (String agent : List.of("agent-1-1", "agent-1-2", "agent-2-1", "agent-2-2")) {
+      json(api.call(agent, "/v1/inbox/" + id + "/approval", api.approval(agent, mandate.parent())));
+    }
+    return id;
+  }
+
+  private HttpResponse<String> use(Mandate mandate, int number, Map<String, Object> fields)
+      throws Exception {
+    return api.send(
+        REQUESTS + "?wait=30",
+        MandateSamples.body(
+            samples.use(mandate, number, number), MandateSamples.document(number), fields),
+        "");
+  }
+
+  @Test
+  void theEvidenceOfALongBatchHasItsListAfterTheBatchIsCompleted() throws Exception {
+    Mandate batch = samples.batch(14);
+    String id = approved(batch);
+    for (int slot = 0; slot < 14; slot++) {
+      assertThat(json(use(batch, slot, Map.of("mandate", id, "slot", slot))).get("state").asText())
+          .isEqualTo("signed");
+    }
+
+    assertThat(json(api.send(REQUESTS + "/" + id + "?wait=30", "", "")).get("state").asText())
+        .isEqualTo("completed");
+    assertThat(json(use(batch, 3, Map.of("mandate", id, "slot", 3))).get("state").asText())
+        .isEqualTo("signed");
+    JsonNode evidence =
+        json(api.send(REQUESTS + "/" + samples.use(batch, 3, 3).id().hex() + "/evidence", "", ""));
+    assertThat(batch.content().length()).isGreaterThan(2048);
+    assertThat(evidence.get("request").asText())
+        .contains(
+            Base64.getUrlEncoder().withoutPadding().encodeToString(batch.content().toByteArray()));
+  }
+
+  private String entry(Mandate batch, int number, int slot) {
+    return MandateSamples.body(
+        samples.use(batch, number, number),
+        MandateSamples.document(number),
+        Map.of("mandate", batch.parent().id().hex(), "slot", slot));
+  }
+
+  private static HttpResponse<String> range(List<String> entries) throws Exception {
+    return api.send(
+        REQUESTS + "/range?wait=30", "{\"entries\":[" + String.join(",", entries) + "]}", "");
+  }
+
+  /** Here the history cannot answer at all. In use, it is too slow for a batch's entries. */
+  @Test
+  void aRingWithOldArchivesSignsEntriesWithoutTheHistory(@TempDir Path folder) throws Exception {
+    Files.createFile(folder.resolve("archive-20200101T000000Z-0123456789abcdef.journal"));
+    Files.createFile(folder.resolve(RequestHistory.FOLDER));
+    ApiFixture old = new ApiFixture(RING, new byte[1], folder, "agents-1", "agents-2", "agents-3");
+    try {
+      assertThat(old.send(REQUESTS + "/" + "0".repeat(64), "", "").body()).contains("history");
+      Mandate batch = samples.batch(2);
+      approved(old, batch);
+
+      JsonNode signed = json(old.send(REQUESTS + "?wait=30", entry(batch, 0, 0), ""));
+
+      assertThat(signed.get("state").asText()).isEqualTo("signed");
+    } finally {
+      old.end();
+    }
+  }
+
+  @Test
+  void eachEntryOfARangeIsJudgedAlone() throws Exception {
+    Mandate batch = samples.batch(4);
+    String id = approved(batch);
+    JsonNode first =
+        json(range(
+                List.of(
+                    entry(batch, 0, 0),
+                    entry(batch, 1, 3),
+                    "{\"request\":\"x\",\"slot\":1}",
+                    entry(batch, 2, 2))))
+            .get("entries");
+    assertThat(first)
+        .extracting(one -> one.path("state").asText())
+        .containsExactly("signed", "", "", "signed");
+    assertThat(first.at("/1/detail").asText()).contains("mandate:entry");
+    assertThat(first.at("/2/status").asInt()).isEqualTo(422);
+
+    json(
+        api.send(
+            REQUESTS + "/" + id + "/end", "{\"statement\": \"" + samples.end(batch) + "\"}", ""));
+    JsonNode second = json(range(List.of(entry(batch, 2, 2), entry(batch, 3, 3)))).get("entries");
+    assertThat(second.at("/0/signature").asText())
+        .isNotEmpty()
+        .isEqualTo(first.at("/3/signature").asText());
+    assertThat(second.at("/1/detail").asText()).contains("mandate:ended");
+  }
+
+  @Test
+  void aMalformedRangeIsRefusedWhole() throws Exception {
+    String entry = entry(samples.batch(2), 0, 0);
+    for (List<String> entries :
+        List.of(
+            Collections.nCopies(RangeBody.MAX_ENTRIES + 1, entry),
+            List.of(entry, "null"),
+            List.of(entry, "{\"request\":\"x\"}"))) {
+      assertThat(range(entries).statusCode()).isEqualTo(400);
+    }
+  }
+
+  @Test
+  void approversDecideOnTheGrantAndNotOnItsUses() throws Exception {
+    Mandate grant = samples.grant(5);
+    String id = approved(grant);
+    json(use(grant, 0, Map.of("mandate", id)));
+    SignedRequest use = samples.use(grant, 0, 0);
+    String agent = "agent-3-1";
+    assertThat(json(api.send("/v1/oversight", "", "")).get("grants"))
+        .anyMatch(one -> one.get("id").asText().equals(id) && one.get("used").asInt() == 1);
+    assertHiddenFromAnotherRequester(id);
+    assertThat(api.send(REQUESTS + "/" + use.id().hex(), "", "").body())
+        .contains("did not see this document");
+    assertThat(
+            json(api.send(REQUESTS + "/history?text=" + use.id().hex(), "", ""))
+                .at("/requests/0/underKind")
+                .asText())
+        .isEqualTo("grant");
+
+    assertThat(
+            api.call(agent, "/v1/inbox/" + use.id().hex() + "/approval", api.approval(agent, use))
+                .body())
+        .contains("mandate:use");
+    assertThat(use(grant, 1, Map.of("mandate", id, "slot", 4)).body()).contains("mandate:slot");
+    assertThat(use(grant, 1, Map.of("slot", 4)).statusCode()).isEqualTo(400);
+    assertThat(use(grant, 1, Map.of("mandate", "0".repeat(64))).statusCode()).isEqualTo(404);
+    assertThat(use(grant, 1, Map.of("mandate", use.id().hex())).body()).contains("mandate:parent");
+    String otherEnd = "{\"statement\": \"" + samples.end(samples.grant(6)) + "\"}";
+    assertThat(api.send(REQUESTS + "/" + id + "/end", otherEnd, "").body()).contains("mandate:end");
+    assertThat(json(api.send(REQUESTS + "/grants", "", "")).at("/grants/0/used").asInt())
+        .isEqualTo(1);
+
+    json(
+        api.call(
+            agent,
+            "/v1/inbox/" + id + "/dissent",
+            api.dissent(agent, grant.parent(), Dissent.REFUSE)));
+    assertThat(json(api.send(REQUESTS + "/" + id, "", "")).at("/people/declined/0/agent").asText())
+        .isEqualTo(agent);
+    json(
+        api.send(
+            REQUESTS + "/" + id + "/end", "{\"statement\": \"" + samples.end(grant) + "\"}", ""));
+    assertThat(api.send("/v1/oversight", "", "").body()).doesNotContain(id);
+  }
+
+  private static void assertHiddenFromAnotherRequester(String grant) throws Exception {
+    List<RequestView> views =
+        List.of(
+            Json.readIgnoringUnknown(
+                "api",
+                Json.write(json(api.send(REQUESTS + "/" + grant, "", ""))),
+                RequestView.class));
+    TestRing made = RING.copy();
+    TestPeople people = new TestPeople(made);
+    people.upgrade(made.ring(), 6);
+    assertThat(OversightViews.of(views, made.ring(), TestRing.VISITOR).grants()).hasSize(1);
+
+    var limited = new AccessPolicy.Requester(TestRing.VISITOR, "", List.of(TestRing.MAIN));
+    people.take(made.ring(), RingChange.of(made.ring()).policy(policy -> policy.with(limited)));
+    assertThat(OversightViews.of(views, made.ring(), TestRing.VISITOR).grants()).isEmpty();
+  }
+
+  @Test
+  void aNodeOfAnEarlierReleaseIsNamed() {
+    assertThat(MandateCalls.unreadable(Map.of("device-1", 3), RING.ring())).isEmpty();
+    assertThat(
+            MandateCalls.unreadable(Map.of("device-1", 3, "device-2", 2), RING.ring())
+                .orElseThrow())
+        .hasMessageContaining("newer Countersign on device-2:");
+  }
+}
