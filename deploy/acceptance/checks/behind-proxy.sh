@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # CI jobs reach a ring through Debian's HAProxy with docs/examples/haproxy.cfg, and people use the direct port.
+# Before that, strangers go past each limit of the listener on both ways.
 # Needs root, haproxy, jose and jq. Each caller has its own loopback address, in a network of the check's own.
 [ "${1:-}" = --inside ] || exec unshare --net --mount bash "$0" --inside
 # shellcheck source=deploy/acceptance/scenarios/library.sh
@@ -28,9 +29,9 @@ make_ring() {
 
 answers() { curl -sS --insecure --interface "$1" --output /dev/null "https://${2:-$proxy}/v1/oidc-keys"; }
 start_proxy() {
-  local api
   api=$(awk -F'"' '/api =/ { print $2 }' "$work/people/ring.connection")
   sed -i "/^coordinator {/a proxies = [\"$proxy\"]" "$nodes/coordinator/node.conf"
+  own_process coordinator
   stop_and_start_nodes coordinator
   await_up amber basalt cobalt
   ip route replace local 127.0.0.1 dev lo src $people table local
@@ -39,6 +40,15 @@ start_proxy() {
   eventually answers $runners
   must answers ::1 '[::1]'
   must json ".coordinators == [\"$proxy:443\"]" cs member connection --proxy $proxy
+}
+
+# The coordinator has its usual heap. Only localhost needs no turns, so only it can fill the listener with unfinished heads.
+strangers_pass_the_limits() {
+  local limits=$root/deploy/acceptance/library/past-limits.py started
+  started=$(grep -ac 'Starting up' "$nodes/coordinator/run/node.log")
+  python3 "$limits" 127.0.0.1 "https://$api/v1/sealed" 1100 || fail "directly, a limit did not hold"
+  python3 "$limits" 127.0.0.6 "https://$proxy:443/v1/sealed" 8 || fail "behind the proxy, a limit did not hold"
+  [ "$(grep -ac 'Starting up' "$nodes/coordinator/run/node.log")" = "$started" ] || fail "the coordinator has restarted"
 }
 
 proxy_counters() {
@@ -81,7 +91,7 @@ a_person_pauses() {
 
 mkdir "$work/step"
 cd "$work/step"
-for part in make_ring start_proxy keep_proxy_busy jobs_sign many_jobs_ask a_person_pauses; do
+for part in make_ring start_proxy strangers_pass_the_limits keep_proxy_busy jobs_sign many_jobs_ask a_person_pauses; do
   $part
   say "ok: $part, at $SECONDS s"
 done
