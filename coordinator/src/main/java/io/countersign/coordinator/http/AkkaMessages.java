@@ -21,8 +21,8 @@ import akka.stream.javadsl.SinkQueueWithCancel;
 import akka.stream.javadsl.Source;
 import akka.util.ByteString;
 import io.countersign.coordinator.http.internal.Body;
+import io.countersign.coordinator.http.internal.BodySource;
 import io.countersign.coordinator.http.internal.Peer;
-import io.countersign.coordinator.http.internal.Pieces;
 import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.coordinator.http.internal.Request;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -56,7 +56,8 @@ final class AkkaMessages {
   static HttpRequest toAkka(Request request) {
     String method = request.method();
     HttpRequest converted =
-        HttpRequest.create(request.target())
+        HttpRequest.create(
+                "https://" + request.header("Host").orElse("localhost") + request.target())
             .withMethod(
                 HttpMethods.lookup(method)
                     .orElseGet(() -> akka.http.scaladsl.model.HttpMethod.custom(method)))
@@ -111,8 +112,8 @@ final class AkkaMessages {
       return HttpEntities.EMPTY;
     }
     Source<ByteString, ?> bytes =
-        Source.<ByteString, Pieces>unfoldResourceAsync(
-            () -> CompletableFuture.completedFuture(body.pieces()),
+        Source.<ByteString, BodySource>unfoldResourceAsync(
+            () -> CompletableFuture.completedFuture(body.source()),
             pieces -> pieces.next().thenApply(piece -> piece.map(ByteString::fromByteBuffer)),
             pieces ->
                 CompletableFuture.runAsync(pieces::close, Runnable::run)
@@ -165,16 +166,16 @@ final class AkkaMessages {
   private static Body bodyOf(HttpEntity entity, ActorSystem<?> system) {
     return entity instanceof HttpEntity.Strict whole
         ? Body.of(Octets.of(whole.getData().toArrayUnsafe()))
-        : new Body(entity.getContentLengthOption(), new EntityPieces(entity, system));
+        : new Body(entity.getContentLengthOption(), new EntitySource(entity, system));
   }
 
   /** Starts an entity's stream when its first piece is asked for. */
-  private static final class EntityPieces implements Pieces {
+  private static final class EntitySource implements BodySource {
     private final HttpEntity entity;
     private final ActorSystem<?> system;
     private @Nullable SinkQueueWithCancel<ByteString> queue;
 
-    EntityPieces(HttpEntity entity, ActorSystem<?> system) {
+    EntitySource(HttpEntity entity, ActorSystem<?> system) {
       this.entity = entity;
       this.system = system;
     }
@@ -188,8 +189,10 @@ final class AkkaMessages {
     }
 
     @Override
-    public void close() {
-      queue().cancel();
+    public synchronized void close() {
+      if (queue != null) {
+        queue.cancel();
+      }
     }
 
     /** The routes set their own limits, one of which is above Akka HTTP's default. */

@@ -118,7 +118,7 @@ public final class HttpApi {
     Promise<Done> unbound = Promise.apply();
     Function0<Future<BoxedUnit>> unbind =
         () -> {
-          listener.close();
+          listener.stopAccepting();
           unbound.trySuccess(Done.getInstance());
           return Future.successful(BoxedUnit.UNIT);
         };
@@ -129,7 +129,11 @@ public final class HttpApi {
   private record Adapter(ApiServer.Handler handler, ActorSystem<?> system) implements Answers {
     @Override
     public CompletionStage<HttpResponse> to(HttpRequest request) {
-      return handler.answer(AkkaMessages.fromAkka(request, system)).thenApply(AkkaMessages::toAkka);
+      Request converted = AkkaMessages.fromAkka(request, system);
+      return handler
+          .answer(converted)
+          .whenComplete((reply, failure) -> converted.body().source().close())
+          .thenApply(AkkaMessages::toAkka);
     }
   }
 }

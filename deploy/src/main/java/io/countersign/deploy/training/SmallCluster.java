@@ -96,7 +96,7 @@ final class SmallCluster {
     try (WebListener server =
         WebListener.start(
             NAME,
-            new InetSocketAddress("127.0.0.1", 0),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
             Optional.of(engines),
             new WebListener.Limits(4, TIMEOUT, 32, TIMEOUT, 2),
             WebListener.Fairness.none(),

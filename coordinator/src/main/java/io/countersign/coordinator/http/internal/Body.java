@@ -22,9 +22,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param length empty if the body is sent in chunks
  */
-public record Body(OptionalLong length, Pieces pieces) {
+public record Body(OptionalLong length, BodySource source) {
   public static Body of(Octets bytes) {
-    return new Body(OptionalLong.of(bytes.length()), Pieces.of(bytes.asBuffer()));
+    return new Body(OptionalLong.of(bytes.length()), BodySource.of(bytes.asBuffer()));
   }
 
   public boolean isEmpty() {
@@ -37,12 +37,12 @@ public record Body(OptionalLong length, Pieces pieces) {
    * @return is done at once if the body has arrived already; fails with {@link BodyException}
    */
   public CompletableFuture<byte[]> read(long maxBytes, Duration time) {
-    return new Reading(pieces, maxBytes, /* keeps= */ true).start(time);
+    return new Reading(source, maxBytes, /* keeps= */ true).start(time);
   }
 
   /** Reads the rest of the body and drops it. The result fails as that of {@link #read} does. */
   CompletableFuture<?> discard(Duration time) {
-    return new Reading(pieces, Long.MAX_VALUE, /* keeps= */ false).start(time);
+    return new Reading(source, Long.MAX_VALUE, /* keeps= */ false).start(time);
   }
 
   /**
@@ -51,7 +51,7 @@ public record Body(OptionalLong length, Pieces pieces) {
    * @param silence the longest wait for a piece
    */
   public InputStream stream(Duration silence) {
-    return new Blocking(pieces, silence);
+    return new Blocking(source, silence);
   }
 
   private static BodyException asBodyException(@Nullable Throwable failure) {
@@ -61,14 +61,14 @@ public record Body(OptionalLong length, Pieces pieces) {
 
   /** Takes pieces until the last. Memory grows as they arrive, and not by the declared length. */
   private static final class Reading {
-    private final Pieces pieces;
+    private final BodySource pieces;
     private final boolean keeps;
     private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
     private final CompletableFuture<byte[]> result = new CompletableFuture<>();
     private long allowed;
     private long deadline;
 
-    Reading(Pieces pieces, long maxBytes, boolean keeps) {
+    Reading(BodySource pieces, long maxBytes, boolean keeps) {
       this.pieces = pieces;
       this.allowed = maxBytes;
       this.keeps = keeps;
@@ -127,12 +127,12 @@ public record Body(OptionalLong length, Pieces pieces) {
 
   /** Waits for each piece on the reading thread. */
   private static final class Blocking extends InputStream {
-    private final Pieces pieces;
+    private final BodySource pieces;
     private final Duration silence;
     private Optional<ByteBuffer> piece = Optional.of(ByteBuffer.allocate(0));
     private @Nullable BodyException failure;
 
-    Blocking(Pieces pieces, Duration silence) {
+    Blocking(BodySource pieces, Duration silence) {
       this.pieces = pieces;
       this.silence = silence;
     }

@@ -61,8 +61,9 @@ final class Entrance extends AbstractConnection
   @Override
   public void onFillable() {
     try {
-      boolean waits = turn != null;
-      if ((waits || !held.hasRemaining()) && getEndPoint().fill(held) < 0) {
+      // Bytes that came with a PROXY header are enough to ask for the turn.
+      boolean mustRead = turn != null || !held.hasRemaining();
+      if (mustRead && getEndPoint().fill(held) < 0) {
         close();
       } else if (held.hasRemaining()) {
         enterOrWait();

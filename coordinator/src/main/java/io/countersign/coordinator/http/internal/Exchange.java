@@ -1,6 +1,6 @@
 package io.countersign.coordinator.http.internal;
 
-import io.countersign.coordinator.http.internal.ArrivingPieces.State;
+import io.countersign.coordinator.http.internal.NetworkSource.State;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +10,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.function.BiConsumer;
 import org.eclipse.jetty.http.HttpField;
 import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpHeader;
@@ -19,7 +18,6 @@ import org.eclipse.jetty.io.EofException;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.handler.ErrorHandler;
 import org.eclipse.jetty.util.Callback;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -39,7 +37,7 @@ final class Exchange {
   private final WebListener.Service service;
   private final StrictConnection connection;
   private final MeteredSocket socket;
-  private final ArrivingPieces arriving;
+  private final NetworkSource arriving;
   private final Body body;
   private volatile boolean proved;
 
@@ -58,7 +56,9 @@ final class Exchange {
         in.getHeaders().contains(HttpHeader.TRANSFER_ENCODING)
             ? OptionalLong.empty()
             : OptionalLong.of(Math.max(0, in.getLength()));
-    this.arriving = new ArrivingPieces(in, length.orElse(-1) == 0, socket::progressed);
+    this.arriving =
+        new NetworkSource(
+            in, length.orElse(-1) == 0, in.getComponents().getExecutor(), socket::progressed);
     this.body = new Body(length, arriving);
   }
 
@@ -82,7 +82,7 @@ final class Exchange {
     if (known) {
       socket.proved();
     }
-    whenDone(socket.requestArrived(), (turn, never) -> ask(peer, known));
+    whenDone(socket.requestArrived(), () -> ask(peer, known));
   }
 
   private void onProof() {
@@ -92,10 +92,15 @@ final class Exchange {
 
   private void ask(Peer peer, boolean known) {
     socket.answering();
+    CompletableFuture<Reply> answer =
+        CompletableFuture.completedFuture(peer)
+            .thenCompose(this::answer)
+            .exceptionally(this::failed);
     whenDone(
-        CompletableFuture.completedFuture(peer).thenCompose(this::answer),
-        (answer, failure) -> {
-          Reply reply = answer != null ? answer : failed(failure);
+        answer,
+        () -> {
+          Reply reply = answer.join();
+          // Without a certificate, only a successful call with credentials protects the connection.
           socket.answered(/* stranger= */ !known && (!proved || reply.isFailure()));
           send(reply);
         });
@@ -117,7 +122,7 @@ final class Exchange {
     return service.answer(request);
   }
 
-  private Reply failed(@Nullable Throwable failure) {
+  private Reply failed(Throwable failure) {
     LoggerFactory.getLogger(WebListener.class).error("a request could not be answered", failure);
     return service.refusal(HttpStatus.INTERNAL_SERVER_ERROR_500, "see the server's log");
   }
@@ -125,14 +130,13 @@ final class Exchange {
   /**
    * Goes on with the listener's threads, so that an actor or a log's writer does none of its work.
    */
-  private <T> void whenDone(
-      CompletableFuture<T> stage, BiConsumer<@Nullable T, @Nullable Throwable> next) {
+  private void whenDone(CompletableFuture<?> stage, Runnable next) {
     Executor threads = stage.isDone() ? Runnable::run : in.getComponents().getExecutor();
     var unused =
         stage.handleAsync(
             (value, failure) -> {
               try {
-                next.accept(value, failure);
+                next.run();
               } catch (RuntimeException e) {
                 done.failed(e);
               }
@@ -145,15 +149,15 @@ final class Exchange {
     State state = arriving.state();
     HttpFields headers = in.getHeaders();
     // A client that waits for "100 Continue" sends no body unless a route asks for it.
-    boolean sendsRest =
+    boolean clientStillSends =
         state == State.PARTLY_READ
             || (state == State.UNTOUCHED && !headers.contains(HttpHeader.EXPECT));
     // Only the rest of a body with a stated length is sure to end.
-    if (state != State.ENDED && !(sendsRest && body.length().isPresent())) {
+    if (state != State.ENDED && !(clientStillSends && body.length().isPresent())) {
       out.getHeaders().put(HttpFields.CONNECTION_CLOSE);
     }
     Runnable afterSending =
-        sendsRest ? () -> whenDone(body.discard(LINGER), (end, late) -> finish()) : this::finish;
+        clientStillSends ? () -> whenDone(body.discard(LINGER), this::finish) : this::finish;
     ReplySender.send(reply, in.getMethod(), out, Callback.from(afterSending, this::abort));
   }
 

@@ -117,7 +117,9 @@ final class MeteredSocket extends SocketChannelEndPoint {
     var unused = turn.thenRun(super::needsFillInterest);
   }
 
-  /** Only a connection that has made a request stays open by sending, so handshakes must end. */
+  /**
+   * Before the first request, traffic does not restart the idle timer. So a slow handshake ends.
+   */
   @Override
   public void notIdle() {
     if (hasAsked) {

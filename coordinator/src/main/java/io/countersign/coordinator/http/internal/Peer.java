@@ -20,7 +20,8 @@ public record Peer(InetAddress address, Optional<SSLSession> tls, Runnable onPro
   private static final String ANONYMOUS = "countersign.anonymous";
 
   /**
-   * Returns the chain that the client showed in the handshake, or nothing. It holds the first key.
+   * Returns the chain that the client showed in the handshake, or nothing. The client has proved
+   * that it holds the first certificate's private key.
    */
   public List<X509Certificate> certificates() {
     if (tls.isEmpty() || tls.get().getValue(ANONYMOUS) != null) {

@@ -35,7 +35,7 @@ public record Reply(
     return ok(JSON, Json.write(value));
   }
 
-  /** Adds a header, in place of a default of that name. */
+  /** Returns this reply with one more header. */
   public Reply with(String name, String value) {
     return new Reply(
         status,

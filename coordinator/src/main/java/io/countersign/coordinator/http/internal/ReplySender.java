@@ -2,6 +2,8 @@ package io.countersign.coordinator.http.internal;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Response;
@@ -11,17 +13,18 @@ import org.eclipse.jetty.util.IteratingNestedCallback;
 
 /** Writes a {@link Reply} piece by piece, and asks for a piece only when the last is written. */
 final class ReplySender extends IteratingNestedCallback {
-  private final Pieces pieces;
+  private final BodySource pieces;
   private final Response out;
 
   /** The bytes that are left, so that the last piece can end the reply without a further write. */
   private long left;
 
+  private long asked;
   private boolean ended;
 
   private ReplySender(Body body, Response out, Callback done) {
     super(done);
-    this.pieces = body.pieces();
+    this.pieces = body.source();
     this.out = out;
     this.left = body.length().orElse(Long.MAX_VALUE);
   }
@@ -32,7 +35,7 @@ final class ReplySender extends IteratingNestedCallback {
    */
   static void send(Reply reply, String method, Response out, Callback done) {
     Body body = reply.content();
-    Callback closing = Callback.from(body.pieces()::close, done);
+    Callback closing = Callback.from(body.source()::close, done);
     out.setStatus(reply.status());
     reply.headers().forEach(header -> out.getHeaders().add(header.getKey(), header.getValue()));
     boolean hasBody = !HttpStatus.hasNoBody(reply.status());
@@ -54,9 +57,13 @@ final class ReplySender extends IteratingNestedCallback {
     if (ended) {
       return Action.SUCCEEDED;
     }
+    Executor threads =
+        ++asked % BodySource.MAX_IN_A_ROW == 0
+            ? out.getRequest().getComponents().getExecutor()
+            : Runnable::run;
     var unused =
-        pieces
-            .next()
+        CompletableFuture.completedFuture(pieces)
+            .thenComposeAsync(BodySource::next, threads)
             .thenAccept(this::write)
             .whenComplete(
                 (written, failure) -> {

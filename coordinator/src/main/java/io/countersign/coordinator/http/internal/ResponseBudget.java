@@ -65,17 +65,17 @@ public final class ResponseBudget {
   }
 
   /** Gives out copies, so that the piece that waits for a slow reader does not retain the body. */
-  private static final class Charged implements Pieces {
+  private static final class Charged implements BodySource {
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
-    private volatile @Nullable Pieces unread;
+    private volatile @Nullable BodySource unread;
 
     Charged(Octets body) {
-      unread = Pieces.of(body.asBuffer());
+      unread = BodySource.of(body.asBuffer());
     }
 
     @Override
     public CompletableFuture<Optional<ByteBuffer>> next() {
-      Pieces rest = unread;
+      BodySource rest = unread;
       return rest == null
           ? CompletableFuture.failedFuture(
               new TimeoutException("the response was not read in time"))

@@ -40,10 +40,13 @@ final class StrictConnection extends HttpConnection {
   private final MeteredSocket socket;
   private final Optional<SSLEngine> tls;
   private final WebListener.Limits limits;
-  private Scheduler.@Nullable Task headTimer;
+  private volatile Scheduler.@Nullable Task headTimer;
 
-  /** Counts the heads that have ended, so that a timer knows whether its head is still arriving. */
-  private volatile long heads;
+  /**
+   * Counts the timed heads that have ended, so that a timer knows whether its head is still
+   * arriving.
+   */
+  private long heads;
 
   private volatile long lateHead = -1;
 
@@ -89,6 +92,23 @@ final class StrictConnection extends HttpConnection {
         .formatted(MAX_HEAD_BYTES / 1024, limits.headerLines());
   }
 
+  /** Cancels the timer, which would keep an evicted connection's head in memory. */
+  @Override
+  public void onClose(Throwable cause) {
+    cancelTimer();
+    super.onClose(cause);
+  }
+
+  /** Returns true if a timer was running. */
+  private boolean cancelTimer() {
+    Scheduler.Task timer = headTimer;
+    headTimer = null;
+    if (timer != null) {
+      timer.cancel();
+    }
+    return timer != null;
+  }
+
   @Override
   protected RequestHandler newRequestHandler() {
     return new CheckedFields();
@@ -114,23 +134,15 @@ final class StrictConnection extends HttpConnection {
     public boolean parseNext(ByteBuffer bytes) {
       boolean handle = super.parseNext(bytes);
       if (!inHeaderState() || isStart()) {
-        cancelTimer();
+        heads += cancelTimer() ? 1 : 0;
       } else if (lateHead == heads) {
         bytes.position(bytes.limit());
         badMessage(refusal(HttpStatus.REQUEST_TIMEOUT_408, "the head did not arrive in time"));
-      } else if (headTimer == null) {
+      } else if (headTimer == null && socket.isOpen()) {
         long head = heads;
         headTimer = getConnector().getScheduler().schedule(() -> expire(head), limits.headTime());
       }
       return handle;
-    }
-
-    private void cancelTimer() {
-      if (headTimer != null) {
-        headTimer.cancel();
-        headTimer = null;
-        heads++;
-      }
     }
 
     /** Wakes the connection as if bytes had come, so that only its own thread uses the parser. */

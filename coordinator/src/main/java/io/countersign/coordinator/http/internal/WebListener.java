@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.eclipse.jetty.io.ArrayByteBufferPool;
+import org.eclipse.jetty.io.ManagedSelector;
 import org.eclipse.jetty.server.Handler;
 import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Response;
@@ -30,6 +31,7 @@ public final class WebListener implements AutoCloseable {
   private static final int POOLED_BUFFER_BYTES = 64 * 1024;
 
   private final Server server;
+  private final FairConnector connector;
   private final InetSocketAddress address;
 
   /** The application behind a listener. No method may block. */
@@ -73,7 +75,8 @@ public final class WebListener implements AutoCloseable {
     }
   }
 
-  private WebListener(Server server, InetSocketAddress address) {
+  private WebListener(Server server, FairConnector connector, InetSocketAddress address) {
+    this.connector = connector;
     this.server = server;
     this.address = address;
   }
@@ -121,7 +124,7 @@ public final class WebListener implements AutoCloseable {
     connector.open();
     LifeCycle.start(server);
     return new WebListener(
-        server, new InetSocketAddress(address.getAddress(), connector.getLocalPort()));
+        server, connector, new InetSocketAddress(address.getAddress(), connector.getLocalPort()));
   }
 
   private static QueuedThreadPool threads(String name, int most) {
@@ -136,6 +139,16 @@ public final class WebListener implements AutoCloseable {
   /** Returns the bound address, with the port that was chosen if 0 was asked for. */
   public InetSocketAddress address() {
     return address;
+  }
+
+  /** Frees the port, and goes on serving the connections that are open. */
+  public void stopAccepting() {
+    connector.close();
+    // The JDK closes a registered channel only at its selector's next round.
+    connector
+        .getSelectorManager()
+        .getBeans(ManagedSelector.class)
+        .forEach(selector -> selector.submit(nothing -> {}));
   }
 
   /** Stops listening, and closes all connections. */

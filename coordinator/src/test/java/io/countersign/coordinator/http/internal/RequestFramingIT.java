@@ -28,7 +28,7 @@ class RequestFramingIT {
           "POST / HTTP/1.0\r\nHost: a\r\nConnection: keep-alive\r\nContent-Length: 2\r\n\r\nab",
           CHUNKED + "0A;a=\"b c\"\r\n01234\n6789\r\n1\r\n\r\r\n0\r\nContent-MD5: a\r\n\r\n");
 
-  private static final List<String> AMBIGUOUS =
+  static final List<String> AMBIGUOUS =
       List.of(
           POST + "Content-Length: 2\r\nContent-Length: 2\r\n\r\nab",
           POST + "Transfer-Encoding: gzip, chunked\r\n\r\n" + CHUNKS,
@@ -51,7 +51,7 @@ class RequestFramingIT {
           POST + "Content-Length:" + " ".repeat(33_000) + "2\r\n\r\nab");
 
   /** A parser that decodes UTF-8 would take the line's end for the rest of a character. */
-  private static final List<String> BROKEN_CHARACTERS =
+  static final List<String> BROKEN_CHARACTERS =
       List.of("\u00e2\r\n", "\u00f0\u009f\r\n", "\u00c3\n");
 
   private static TestListener listener;

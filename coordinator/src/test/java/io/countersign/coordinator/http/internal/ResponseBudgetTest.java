@@ -31,8 +31,8 @@ class ResponseBudgetTest {
     Body first = unread.get(0).content();
     assertThat(first.length()).hasValue(MEBIBYTE);
     assertThat(first.read(MEBIBYTE, Duration.ofMinutes(1)).join()).isEqualTo(new byte[MEBIBYTE]);
-    first.pieces().close();
-    first.pieces().close();
+    first.source().close();
+    first.source().close();
 
     assertThat(answers.bounded(of(MEBIBYTE), "other").status()).isEqualTo(200);
     assertBusy("other");
@@ -40,11 +40,11 @@ class ResponseBudgetTest {
 
   @Test
   void keepsNothingOfAnAnswerThatHasEnded() {
-    Pieces pieces = answers.bounded(of(MEBIBYTE), "reader").content().pieces();
+    BodySource pieces = answers.bounded(of(MEBIBYTE), "reader").content().source();
     ByteBuffer waiting = pieces.next().join().orElseThrow();
     pieces.close();
 
-    assertThat(waiting.array()).as("a copy, and no view of the body").hasSize(Pieces.MAX_BYTES);
+    assertThat(waiting.isReadOnly()).as("a view of the body would be read-only").isFalse();
     assertThat(pieces.next()).isCompletedExceptionally();
   }
 

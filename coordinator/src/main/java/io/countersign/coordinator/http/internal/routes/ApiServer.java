@@ -14,12 +14,14 @@ import io.countersign.protocol.evidence.Name;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Starts the coordinator's API port, and makes the handlers that answer there. */
@@ -28,6 +30,8 @@ public final class ApiServer {
 
   /** Strangers can cause the work of these threads, so they are few. */
   private static final int THREADS = 4;
+
+  private static final Reply LATE = Problem.timeout().response();
 
   private ApiServer() {}
 
@@ -93,7 +97,7 @@ public final class ApiServer {
                 WebListener.Limits.HEAD_TIME,
                 THREADS),
             new WebListener.Fairness(ApiPort.get(system).allowance(), proxies),
-            new Service(handler));
+            new Service(handler, limits.waitMax().plus(limits.answer()).plusSeconds(5)));
     system.classicSystem().registerOnTermination(listener::close);
     return listener;
   }
@@ -104,10 +108,18 @@ public final class ApiServer {
         .response();
   }
 
-  private record Service(Handler handler) implements WebListener.Service {
+  /**
+   * @param deadline longer than any long poll. It ends a call for which a database never answers
+   */
+  private record Service(Handler handler, Duration deadline) implements WebListener.Service {
     @Override
     public CompletionStage<Reply> answer(Request request) {
-      return handler.answer(request.method().equals("HEAD") ? request.withMethod("GET") : request);
+      Request routed = request.method().equals("HEAD") ? request.withMethod("GET") : request;
+      return handler
+          .answer(routed)
+          .toCompletableFuture()
+          .copy()
+          .completeOnTimeout(LATE, deadline.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.countersign.coordinator.http.internal.routes;
 import io.countersign.coordinator.CoordinatorCommand;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.http.internal.Body;
-import io.countersign.coordinator.http.internal.Pieces;
+import io.countersign.coordinator.http.internal.BodySource;
 import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.coordinator.http.internal.Request;
 import io.countersign.protocol.evidence.Json;
@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Streams each change of a request as a server-sent event, until the request ends. */
-final class RequestEvents implements Pieces {
+final class RequestEvents implements BodySource {
   private static final Executor AFTER_A_SECOND =
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, Runnable::run);
 

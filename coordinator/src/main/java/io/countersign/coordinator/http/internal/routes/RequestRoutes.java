@@ -110,9 +110,7 @@ final class RequestRoutes {
                             .thenApply(
                                 found -> RequestEvents.stream(request, found, lookup, requester)))),
         path("end", () -> onPost(() -> end(request, now))),
-        path(
-            "cancel",
-            () -> onPost(() -> id.get().thenCompose(full -> cancel(request, full, requester)))));
+        path("cancel", () -> onPost(() -> id.get().thenCompose(full -> cancel(full, requester)))));
   }
 
   private CompletionStage<Octets> resolve(Request request, String prefix, String requester) {
@@ -212,10 +210,6 @@ final class RequestRoutes {
             .map(id -> all.stream().dropWhile(view -> !view.id().equals(id)).skip(1).toList())
             .orElse(all);
     return new RequestsBody(left.stream().limit(limit).toList());
-  }
-
-  private CompletionStage<Reply> cancel(Request request, Octets id, String requester) {
-    return cancel(id, requester);
   }
 
   CompletionStage<Reply> cancel(Octets id, String requester) {

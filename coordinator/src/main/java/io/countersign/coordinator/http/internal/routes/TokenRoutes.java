@@ -137,7 +137,7 @@ final class TokenRoutes {
     return concat(
         pathEnd(() -> onGet(() -> list(requester))),
         pathEnd(() -> onPost(() -> create(request, requester))),
-        path("NAME/end", name -> onPost(() -> end(request, requester, name))));
+        path("NAME/end", name -> onPost(() -> end(requester, name))));
   }
 
   private CompletionStage<Reply> list(String requester) {
@@ -156,7 +156,7 @@ final class TokenRoutes {
         .thenApply(made -> Routes.ok(made.get(0)));
   }
 
-  private CompletionStage<Reply> end(Request request, String requester, String name) {
+  private CompletionStage<Reply> end(String requester, String name) {
     return ask(new TokenQuestion.End(requester, name))
         .thenApply(
             ended -> {

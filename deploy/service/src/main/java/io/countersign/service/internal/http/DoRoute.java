@@ -2,7 +2,7 @@ package io.countersign.service.internal.http;
 
 import io.countersign.client.internal.CallProof;
 import io.countersign.coordinator.http.internal.Body;
-import io.countersign.coordinator.http.internal.Pieces;
+import io.countersign.coordinator.http.internal.BodySource;
 import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.coordinator.http.internal.Request;
 import io.countersign.deploy.web.internal.DirectRoute;
@@ -206,8 +206,8 @@ final class DoRoute implements DirectRoute {
     private Outcome large(Operations operations, Call call, DoRequest asked) {
       Spool spool = new Spool(spoolFolder);
       releases.add(spool::close);
-      Pieces arriving = request.body().pieces();
-      Pieces counted =
+      BodySource arriving = request.body().source();
+      BodySource counted =
           () ->
               arriving
                   .next()
@@ -252,7 +252,7 @@ final class DoRoute implements DirectRoute {
         return length == 0
             ? empty
             : empty.streaming(
-                new Body(OptionalLong.of(length), Pieces.of(spool.input(), this::release)));
+                new Body(OptionalLong.of(length), BodySource.of(spool.input(), this::release)));
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

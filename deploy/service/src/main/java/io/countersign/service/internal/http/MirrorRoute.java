@@ -3,7 +3,7 @@ package io.countersign.service.internal.http;
 import io.countersign.client.internal.link.Delivery;
 import io.countersign.client.internal.link.Terminal;
 import io.countersign.coordinator.http.internal.Body;
-import io.countersign.coordinator.http.internal.Pieces;
+import io.countersign.coordinator.http.internal.BodySource;
 import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.coordinator.http.internal.Request;
 import io.countersign.deploy.web.internal.DirectRoute;
@@ -69,7 +69,7 @@ record MirrorRoute(Path folder, Executor threads, DirectRoute next) implements D
     try {
       InputStream in =
           Channels.newInputStream(Files.newByteChannel(folder.resolve(name)).position(from));
-      return head.streaming(new Body(OptionalLong.of(size - from), Pieces.of(in, () -> {})));
+      return head.streaming(new Body(OptionalLong.of(size - from), BodySource.of(in, () -> {})));
     } catch (IOException removedMeanwhile) {
       return notHeld();
     }

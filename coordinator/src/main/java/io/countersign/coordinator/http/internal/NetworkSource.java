@@ -4,6 +4,7 @@ import io.countersign.coordinator.http.internal.BodyException.Reason;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import org.eclipse.jetty.io.Content;
 import org.eclipse.jetty.util.BufferUtil;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * The pieces of a request's body, as Jetty reads them from the network. Thread-safe, because a
  * deadline may end the exchange while another thread reads.
  */
-final class ArrivingPieces implements Pieces {
+final class NetworkSource implements BodySource {
   /** How far the body has been read. */
   enum State {
     UNTOUCHED,
@@ -28,12 +29,15 @@ final class ArrivingPieces implements Pieces {
 
   private final Content.Source source;
   private final Runnable onProgress;
+  private final Executor threads;
   private State state;
+  private long asked;
 
   /**
    * @param onProgress runs after each piece
    */
-  ArrivingPieces(Content.Source source, boolean empty, Runnable onProgress) {
+  NetworkSource(Content.Source source, boolean empty, Executor threads, Runnable onProgress) {
+    this.threads = threads;
     this.source = source;
     this.onProgress = onProgress;
     this.state = empty ? State.ENDED : State.UNTOUCHED;
@@ -46,7 +50,11 @@ final class ArrivingPieces implements Pieces {
   @Override
   public CompletableFuture<Optional<ByteBuffer>> next() {
     CompletableFuture<Optional<ByteBuffer>> piece = new CompletableFuture<>();
-    deliver(piece);
+    if (++asked % MAX_IN_A_ROW == 0) {
+      threads.execute(() -> deliver(piece));
+    } else {
+      deliver(piece);
+    }
     return piece;
   }
 

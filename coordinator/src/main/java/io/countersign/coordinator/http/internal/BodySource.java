@@ -6,11 +6,20 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Bytes that come piece by piece. One reader asks for them, and for one piece at a time. */
+/**
+ * The bytes of a {@link Body}, which come piece by piece. One reader asks for them, and for one
+ * piece at a time.
+ */
 @FunctionalInterface
-public interface Pieces {
+public interface BodySource {
   /** Larger writes would make the JDK keep a native buffer of their size for each thread. */
   int MAX_BYTES = 32 * 1024;
+
+  /**
+   * The most pieces that a listener's thread moves for one connection before it lets others go
+   * first. A fast peer could otherwise keep the thread for as long as it likes.
+   */
+  int MAX_IN_A_ROW = 32;
 
   /** Returns the next piece, or empty after the last. */
   CompletableFuture<Optional<ByteBuffer>> next();
@@ -19,7 +28,7 @@ public interface Pieces {
   default void close() {}
 
   /** Returns views of a buffer's parts. */
-  static Pieces of(ByteBuffer whole) {
+  static BodySource of(ByteBuffer whole) {
     return () -> {
       ByteBuffer piece = whole.slice(whole.position(), Math.min(whole.remaining(), MAX_BYTES));
       whole.position(whole.position() + piece.remaining());
@@ -32,8 +41,8 @@ public interface Pieces {
    *
    * @param afterClosing runs after the stream is closed
    */
-  static Pieces of(InputStream in, Runnable afterClosing) {
-    return new Pieces() {
+  static BodySource of(InputStream in, Runnable afterClosing) {
+    return new BodySource() {
       @Override
       public CompletableFuture<Optional<ByteBuffer>> next() {
         try {
