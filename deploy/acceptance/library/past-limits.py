@@ -1,6 +1,6 @@
 """Goes past each limit of a listener on loopback, and fails unless every try is refused and the listener goes on.
 
-Usage: past-limits.py FROM URL CONNECTIONS. FROM is the loopback address to call from. The URL must take a POST, or refuse one.
+Usage: past-limits.py FROM URL CONNECTIONS [TYPE]. FROM is the loopback address to call from. The URL takes a POST of that media type, by default JSON.
 It ends by opening that many connections, each with a head that is nearly too long and never ends.
 """
 import ipaddress
@@ -15,13 +15,14 @@ FLOOD_BYTES = 64 << 20
 PATIENCE_SECONDS = 120
 
 source, url, connections = sys.argv[1], urlsplit(sys.argv[2]), int(sys.argv[3])
+media_type = sys.argv[4] if len(sys.argv) > 4 else "application/json"
 address = socket.gethostbyname(url.hostname)
 if not ipaddress.ip_address(address).is_loopback:
     sys.exit("the target must be a loopback address")
 tls = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
 tls.check_hostname = False
 tls.verify_mode = ssl.CERT_NONE
-HEAD = f"POST {url.path} HTTP/1.1\r\nHost: {url.netloc}\r\nContent-Type: application/json\r\n".encode()
+HEAD = f"POST {url.path} HTTP/1.1\r\nHost: {url.netloc}\r\nContent-Type: {media_type}\r\n".encode()
 CHUNKED = HEAD + b"Transfer-Encoding: chunked\r\n\r\n"
 
 
