@@ -1,5 +1,6 @@
 package io.countersign.coordinator.http.internal;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +17,7 @@ import org.eclipse.jetty.server.NetworkConnectionLimit;
 import org.eclipse.jetty.server.Response;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.util.Callback;
+import org.eclipse.jetty.util.IO;
 import org.eclipse.jetty.util.component.LifeCycle;
 import org.eclipse.jetty.util.thread.QueuedThreadPool;
 import org.eclipse.jetty.util.thread.ScheduledExecutorScheduler;
@@ -143,7 +145,7 @@ public final class WebListener implements AutoCloseable {
 
   /** Frees the port, and goes on serving the connections that are open. */
   public void stopAccepting() {
-    connector.close();
+    IO.close((Closeable) connector.getTransport());
     // The JDK closes a registered channel only at its selector's next round.
     connector
         .getSelectorManager()
