@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
@@ -48,16 +49,22 @@ final class FairConnector extends ServerConnector {
   private final WebListener.Limits limits;
   private final WebListener.Fairness fairness;
   private final ConnectionTable table;
+
+  /** Has its own threads, so that a burst of new connections does not delay the open ones. */
+  private final Executor handshakes;
+
   private final HttpConfiguration http = StrictConnection.configuration();
   private final ProxyConnectionFactory proxyHeaders = new ProxyConnectionFactory(ENTRANCE);
   private final AtomicBoolean ticking = new AtomicBoolean();
 
   FairConnector(
       Server server,
+      Executor handshakes,
       Optional<Supplier<SSLEngine>> tls,
       WebListener.Limits limits,
       WebListener.Fairness fairness) {
     super(server, /* acceptors= */ 0, SELECTORS);
+    this.handshakes = handshakes;
     this.tls = tls;
     this.limits = limits;
     this.fairness = fairness;
@@ -118,9 +125,11 @@ final class FairConnector extends ServerConnector {
     // The engine comes ready-made. So Jetty compares no SNI name with the certificate, which
     // clients pin.
     SSLEngine engine = tls.get().get();
+    // Its first task answers the client's hello, and is by far the most costly.
+    Executor threads = task -> (socket.hasAsked() ? getExecutor() : handshakes).execute(task);
     SslConnection secure =
         new SslConnection(
-            getByteBufferPool(), getExecutor(), /* sslContextFactory= */ null, outer, engine);
+            getByteBufferPool(), threads, /* sslContextFactory= */ null, outer, engine);
     secure.setRenegotiationAllowed(false);
     EndPoint inner = secure.getSslEndPoint();
     inner.setConnection(

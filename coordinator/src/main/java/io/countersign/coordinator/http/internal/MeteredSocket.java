@@ -127,6 +127,11 @@ final class MeteredSocket extends SocketChannelEndPoint {
     }
   }
 
+  /** Returns true once a request has arrived. */
+  boolean hasAsked() {
+    return hasAsked;
+  }
+
   /** Notes that a head has ended or a body has grown. */
   void progressed() {
     overhead.set(0);

@@ -58,7 +58,7 @@ public final class WebListener implements AutoCloseable {
    * @param idle the longest silence of a connection, and the most time before its first request
    * @param headerLines the most in a request's head and trailer together
    * @param headTime the most time from the first byte of a head to its last
-   * @param threads the most that do TLS, parse and start calls at once
+   * @param threads the most that parse and start calls at once; as many again do handshakes
    */
   public record Limits(
       int connections, Duration idle, int headerLines, Duration headTime, int threads) {
@@ -98,12 +98,16 @@ public final class WebListener implements AutoCloseable {
       Fairness fairness,
       Service service)
       throws IOException {
+    int workers =
+        Math.max(2, Math.min(limits.threads(), Runtime.getRuntime().availableProcessors()));
     Server server =
         new Server(
-            threads(name, limits.threads()),
+            threads(name, FairConnector.SELECTORS + workers),
             new ScheduledExecutorScheduler(name + "-timer", /* daemon= */ true),
             new ArrayByteBufferPool(0, -1, POOLED_BUFFER_BYTES, -1, POOLED_BYTES, POOLED_BYTES));
-    FairConnector connector = new FairConnector(server, tls, limits, fairness);
+    QueuedThreadPool handshakes = threads(name + "-tls", workers);
+    server.addBean(handshakes);
+    FairConnector connector = new FairConnector(server, handshakes, tls, limits, fairness);
     connector.setHost(address.getHostString());
     connector.setPort(address.getPort());
     server.addConnector(connector);
@@ -130,8 +134,7 @@ public final class WebListener implements AutoCloseable {
   }
 
   private static QueuedThreadPool threads(String name, int most) {
-    int workers = Math.max(2, Math.min(most, Runtime.getRuntime().availableProcessors()));
-    QueuedThreadPool pool = new QueuedThreadPool(FairConnector.SELECTORS + workers, 2);
+    QueuedThreadPool pool = new QueuedThreadPool(most, /* minThreads= */ 1);
     pool.setName(name);
     pool.setDaemon(true);
     pool.setReservedThreads(0);
