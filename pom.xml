@@ -282,7 +282,8 @@
       <dependency>
         <groupId>com.icegreen</groupId>
         <artifactId>greenmail</artifactId>
-        <version>2.1.19</version>
+        <!-- Later versions offer STARTTLS, and a test needs a server without it. -->
+        <version>2.1.8</version>
         <exclusions>
           <!-- A second copy of angus-mail and its APIs. -->
           <exclusion>
