@@ -19,7 +19,7 @@ servers+=($!)
 servers+=($!)
 
 answers() { curl -sS --insecure --noproxy '*' --output /dev/null "$1"; }
-starts() { cat "$nodes"/*/run/node.log | grep -ac 'Starting up'; }
+processes() { grep -H . "$nodes"/*/run/pid; }
 # tries URL [TYPE]: the direct try fills the listener with unfinished heads, which only localhost can do without waiting for turns.
 tries() {
   local limits=$root/deploy/acceptance/library/past-limits.py target=${1#*//} proxy direct
@@ -38,12 +38,12 @@ tries() {
 }
 
 eventually answers "https://localhost:${console#*:}/"
-started=$(starts)
+started=$(processes)
 tries "https://localhost:${console#*:}/api/store"
 tries "https://localhost:${acme#*:}/new-account" application/jose+json
 tries "http://$crls/ocsp/acme" application/ocsp-request
 tries "https://$(address service | tr ' ' :)/v1/logon"
-[ "$(starts)" = "$started" ] || fail "a node has restarted"
+[ "$(processes)" = "$started" ] || fail "a node has restarted: $(diff <(echo "$started") <(processes) | grep '^>')"
 must kill -0 "${servers[@]}"
 ! grep -aq OutOfMemoryError ./*.log "$nodes"/*/run/node.log || fail "a server ran out of memory"
 must cs sign "$(document)" --wait "$limit"
