@@ -53,11 +53,6 @@ public final class ListFindings {
     return stale(severity -> list.signedPaths() && severity == StaleFiles.Severity.LISTED);
   }
 
-  /** Returns the number of files among the results that the list does not write. */
-  int foreignResults() {
-    return foreign.paths().size();
-  }
-
   /**
    * Returns a warning for each format that could sign inside further files.
    *

@@ -56,7 +56,7 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
    * @param failure that of the first file, or else of the whole; empty if all is good
    * @param findings the printable lines of {@link ListFindings}, rejections first
    * @param stale true if a signature, checksum or index does not fit a signed copy
-   * @param uncovered true if a file or a part of one is there that nobody approved
+   * @param uncovered true if a signed file has bytes that nobody approved
    * @param evidence the directory from which the evidence was read
    */
   public record Result(
@@ -91,7 +91,8 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
     boolean stale = !rejections.isEmpty();
     List<String> unapproved = unapproved(signed.files());
     rejections.addAll(unapproved);
-    boolean uncovered = !unapproved.isEmpty() || findings.foreignResults() > 0;
+    // Further files among the results only get a warning, because a second round adds some.
+    boolean uncovered = !unapproved.isEmpty();
     // A list without signed paths may be that of an earlier release, whose jobs must keep passing.
     boolean strict = files.list().signedPaths();
     List<String> lines =
