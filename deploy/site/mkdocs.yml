@@ -53,6 +53,7 @@ nav:
       - guides/replace-a-device.md
       - guides/after-a-theft.md
       - guides/a-stolen-coordinator.md
+      - guides/hold-a-meeting.md
   - Reference:
       - reference/glossary.md
       - Set up:
@@ -60,6 +61,7 @@ nav:
           - setup/recommended-ring.md
           - setup/plain-ring.md
           - setup/plain-trial.md
+          - setup/laptops.md
           - setup/installing.md
           - setup/tokens.md
           - setup/containers.md
@@ -156,3 +158,4 @@ nav:
           - decisions/0009-access-policy.md
           - decisions/0010-automatic-records.md
           - decisions/0011-coordinators-replicate-with-raft.md
+          - decisions/0012-a-coordinator-on-each-laptop.md
