@@ -1,8 +1,10 @@
 package io.countersign.protocol.evidence;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonSerializer;
@@ -30,11 +32,28 @@ public final class OctetsModule extends SimpleModule {
           @Override
           public Octets deserialize(JsonParser in, DeserializationContext context)
               throws IOException {
-            if (in instanceof CBORParser && !in.hasToken(JsonToken.VALUE_EMBEDDED_OBJECT)) {
+            if (!(in instanceof CBORParser)) {
+              return fromBase64(in);
+            }
+            if (!in.hasToken(JsonToken.VALUE_EMBEDDED_OBJECT)) {
               return context.reportInputMismatch(Octets.class, "want a byte string");
             }
             return Octets.of(in.getBinaryValue());
           }
         });
+  }
+
+  /**
+   * Decodes a value of any length. {@code getBinaryValue} applies the parser's limit for text,
+   * which a large CRL or a stored row exceeds. Each caller limits its whole input.
+   */
+  private static Octets fromBase64(JsonParser in) throws IOException {
+    var decoded = new ByteArrayBuilder();
+    try {
+      in.readBinaryValue(decoded);
+    } catch (IllegalArgumentException e) {
+      throw new JsonParseException(in, "not Base64: " + e.getMessage());
+    }
+    return Octets.of(decoded.toByteArray());
   }
 }

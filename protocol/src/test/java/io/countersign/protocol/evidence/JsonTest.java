@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.testing.ExternalFiles;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -61,6 +62,25 @@ class JsonTest {
   @MethodSource("transform")
   void neverThrowsAnythingButARefusal(Path file) {
     readsOrRefuses(ExternalFiles.bytes(file));
+  }
+
+  /** A CRL or a stored row has up to 8 MiB, whose Base64 is longer than the longest text. */
+  @Test
+  void limitsTextButNotBinaryValues() {
+    int limit = 8 * 1024 * 1024;
+    Octets binary = Octets.of(new byte[limit]);
+    assertThat(Json.read("sample", Json.write(binary), Octets.class).equals(binary)).isTrue();
+    byte[] text = Json.write("a".repeat(limit + 1));
+    assertThatThrownBy(() -> Json.read("sample", text, String.class))
+        .hasMessageContaining("exceeds the maximum");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\"Q\"", "\"QQ\"", "\"A-A=\"", "5", "[]"})
+  void refusesABinaryValueThatIsNotBase64(String json) {
+    assertThatThrownBy(
+            () -> Json.read("sample", json.getBytes(StandardCharsets.UTF_8), Octets.class))
+        .isInstanceOf(EvidenceException.class);
   }
 
   /** An evidence file of 60 MiB must be readable within a heap of 256 MiB. */
