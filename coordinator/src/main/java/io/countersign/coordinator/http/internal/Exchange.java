@@ -72,7 +72,8 @@ final class Exchange {
               connection.headLimits();
           default -> Objects.toString(in.getAttribute(ErrorHandler.ERROR_MESSAGE), "");
         };
-    ReplySender.send(service.refusal(status, reason), in.getMethod(), out, done);
+    Reply refusal = service.refusal(status, reason);
+    connection.afterParsing(() -> ReplySender.send(refusal, in.getMethod(), out, done));
   }
 
   /** Starts to handle the request, and returns without waiting. */

@@ -16,6 +16,7 @@ import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConfiguration;
 import org.eclipse.jetty.server.internal.HttpConnection;
+import org.eclipse.jetty.util.Callback;
 import org.eclipse.jetty.util.thread.Scheduler;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,7 @@ final class StrictConnection extends HttpConnection {
   private final MeteredSocket socket;
   private final Optional<SSLEngine> tls;
   private final WebListener.Limits limits;
+  private final Object reading = new Object();
   private volatile Scheduler.@Nullable Task headTimer;
 
   /**
@@ -92,6 +94,35 @@ final class StrictConnection extends HttpConnection {
   String headLimits() {
     return "a request's head has at most %d KiB and %d header lines"
         .formatted(MAX_HEAD_BYTES / 1024, limits.headerLines());
+  }
+
+  @Override
+  public void onFillable() {
+    synchronized (reading) {
+      super.onFillable();
+    }
+  }
+
+  /**
+   * Runs a step while no thread parses. Jetty refuses a malformed request on a new thread, and then
+   * resumes the connection, while the parser's thread may still hold the input buffer. One of them
+   * could then return to the pool a buffer that the other is filling.
+   */
+  void afterParsing(Runnable step) {
+    synchronized (reading) {
+      step.run();
+    }
+  }
+
+  /**
+   * Waits for more bytes, unless a request was refused. Jetty would close the connection as soon as
+   * they came, although another thread may not have sent the refusal yet.
+   */
+  @Override
+  public void fillInterested(Callback readable) {
+    if (!getParser().isTerminated()) {
+      super.fillInterested(readable);
+    }
   }
 
   /** Cancels the timer, which would keep an evicted connection's head in memory. */

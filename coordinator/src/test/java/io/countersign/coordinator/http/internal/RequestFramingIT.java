@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -97,6 +98,27 @@ class RequestFramingIT {
     String all = CHUNKED + CHUNKS + request + LAST;
     assertThat(String.join(" ", statuses(all))).matches("200 4(00|31)");
     assertThat(String.join(" ", statusesByteByByte(all))).matches("200 4(00|31)");
+  }
+
+  @Test
+  void bytesThatFollowARefusedHeadDoNotCutOffTheAnswer() throws IOException {
+    try (var slow = new TestListener(TestListener.LIMITS, WebListener.Fairness.none())) {
+      var refusing = new CompletableFuture<Boolean>();
+      var sent = new CompletableFuture<Boolean>();
+      slow.beforeBadRequest =
+          () -> {
+            refusing.complete(true);
+            sent.join();
+          };
+      Socket socket =
+          slow.send("127.0.0.1", CHUNKED + CHUNKS + POST + "Content-Length: 0 2\r\n\r\n");
+      refusing.join();
+      socket.getOutputStream().write('a');
+      // A whole call on another connection gives the listener time to notice that byte.
+      TestListener.statuses(slow.send("127.0.0.1", LAST));
+      sent.complete(true);
+      assertThat(TestListener.statuses(socket)).containsExactly("200", "400");
+    }
   }
 
   @ParameterizedTest

@@ -29,6 +29,9 @@ final class TestListener implements WebListener.Service, AutoCloseable {
 
   private final WebListener listener;
 
+  /** Runs on the listener's thread, before it answers with the status 400. */
+  volatile Runnable beforeBadRequest = () -> {};
+
   TestListener(WebListener.Limits limits, WebListener.Fairness fairness) throws IOException {
     var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     listener = WebListener.start("tested", address, Optional.empty(), limits, fairness, this);
@@ -59,6 +62,9 @@ final class TestListener implements WebListener.Service, AutoCloseable {
 
   @Override
   public Reply refusal(int status, String reason) {
+    if (status == 400) {
+      beforeBadRequest.run();
+    }
     return new Reply(status, "text/plain", Octets.of(reason.getBytes(ISO_8859_1)));
   }
 
