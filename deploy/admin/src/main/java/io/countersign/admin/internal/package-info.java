@@ -14,7 +14,7 @@
  *   <li>{@code service}: operating a crypto service.
  * </ul>
  *
- * <p>All of them use {@code session}, the connection to a ring, and {@code file}, which reads and
+ * <p>Most of them use {@code session}, the connection to a ring, and {@code file}, which reads and
  * writes users' files.
  */
 @NullMarked

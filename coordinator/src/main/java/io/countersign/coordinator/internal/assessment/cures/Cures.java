@@ -177,8 +177,11 @@ public final class Cures {
 
   /**
    * Returns true for one of several coordinators that is restored without the other nodes of its
-   * host, because one of them runs. If their state is unknown, only a restore by name takes them
-   * along: it skips the nodes that are still there, where one from files would fail.
+   * host, because one of them runs.
+   *
+   * <p>A node of unknown state counts as running, unless the coordinator has a renewing backup.
+   * Those are restored by the nodes' names, which skips the nodes that are still there. Other
+   * backups are restored from files, which fails at such a node.
    */
   private static boolean isLostAlone(
       TokensAndBackups tokensAndBackups, String node, List<PartyState> parties) {
@@ -230,8 +233,9 @@ public final class Cures {
   }
 
   /**
-   * Returns true for a heartbeat source whose site's device is down too, while any token has
-   * failed. Such a site is replaced as a whole.
+   * Returns true for a heartbeat source, the node that keeps devices armed, if it will be replaced
+   * with its site's device. That is so if the device is down too, and some device's HSM has failed.
+   * A separate replacement of the source would then get in the way of the devices' replacements.
    */
   private static boolean leavesWithItsDevice(
       TokensAndBackups tokensAndBackups, String node, List<PartyState> parties) {

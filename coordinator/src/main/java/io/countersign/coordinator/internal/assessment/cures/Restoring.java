@@ -227,6 +227,7 @@ public final class Restoring {
       boolean comesAfterRestore =
           step.stage().compareTo(Stage.RESTORE) > 0 && step.stage().compareTo(Stage.RENEWAL) <= 0;
       if (comesAfterRestore && !hasReview) {
+        // This stage sorts after the restores, and just before their confirmation.
         steps.add(Cures.REVIEW.onlyIf(step.condition()).in(Stage.ADMIN_KEY));
         hasReview = true;
       }
@@ -236,8 +237,9 @@ public final class Restoring {
   }
 
   /**
-   * Returns the cure of one of several coordinators, without the steps that need a serving one.
-   * They may have to start a new group first, and the next {@code status} advises the rest.
+   * Returns the cure of one of several coordinators, without the steps that need a serving one. The
+   * coordinators may have to start a new Raft group before one can serve. The next {@code status}
+   * advises the rest.
    */
   public List<Step> whileNoneServes(Finding coordinatorDown) {
     String coordinator =
@@ -272,8 +274,9 @@ public final class Restoring {
   }
 
   /**
-   * Returns the option that postpones the refresh after a restore, if this ring needs it. Only the
-   * next renewal shows that the store works, and another token may be lost too.
+   * Returns the option that postpones the refresh after a restore, if this ring needs it. A refresh
+   * makes all backups useless, so it waits until a renewal has shown that the store takes new ones.
+   * Another device may also have lost its HSM, and still need its backup.
    */
   private List<String> refreshOptions() {
     return postponesRefresh(tokensAndBackups) ? List.of("--no-refresh") : List.of();

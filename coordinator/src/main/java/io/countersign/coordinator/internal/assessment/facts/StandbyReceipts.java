@@ -15,8 +15,8 @@ public record StandbyReceipts(Ring ring, CopyReceipts receipts, Instant now) {
   private static final Duration STALE_AFTER = Duration.ofMinutes(5);
 
   /**
-   * Returns a hot standby as current or stale, by the age of its last receipt. Returns a backup, or
-   * a standby that has never reported, unchanged.
+   * Returns a hot standby as current or stale, by the age of its last receipt. Returns anything
+   * else unchanged: a backup, and a standby that is already outdated or has never reported.
    */
   public CopyState judge(CopyState copy) {
     return ring.policy()

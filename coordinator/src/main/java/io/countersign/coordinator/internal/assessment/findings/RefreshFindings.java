@@ -63,14 +63,17 @@ public final class RefreshFindings {
               .flatMap(device -> ring.policy().custody().copiesOf(device).stream())
               .flatMap(copy -> exposures(shares.tokensAndBackups(), key, copy).stream())
               .toList();
-      if (!places.isEmpty()
-          && ring.policy().custody().reshare(key.name()).isEmpty()
-          && key.sharing(SigningMode.PARALLEL).isPresent()) {
+      boolean isBeingRefreshed = ring.policy().custody().reshare(key.name()).isPresent();
+      // A refresh starts from the shares of the parallel mode.
+      boolean canBeRefreshed = key.sharing(SigningMode.PARALLEL).isPresent();
+      if (!places.isEmpty() && !isBeingRefreshed && canBeRefreshed) {
         reasons.addAll(places);
         keys.add(key.name());
       }
     }
-    return keys.isEmpty() || shares.loss(ring.swa()).isPresent()
+    // Without the admin key, nobody can order a refresh.
+    boolean isAdminKeyLost = shares.loss(ring.swa()).isPresent();
+    return keys.isEmpty() || isAdminKeyLost
         ? Optional.empty()
         : Optional.of(
             Finding.of(

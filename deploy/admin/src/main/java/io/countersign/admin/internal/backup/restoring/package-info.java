@@ -1,6 +1,7 @@
 /**
- * Chooses a backup, restores its party, and has a record confirm that. Start with {@link Restore}.
- * {@link StandbyWatch} does the same on a hot standby, when its device is down.
+ * Chooses a backup, and restores its node or requester. The ring's next configuration record must
+ * then list the restore. Start with {@link Restore}. {@link StandbyWatch} restores a device on its
+ * hot standby, when the device is down.
  */
 @NullMarked
 package io.countersign.admin.internal.backup.restoring;

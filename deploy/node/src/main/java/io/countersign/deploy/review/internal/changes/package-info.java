@@ -1,6 +1,6 @@
 /**
- * Describes a change of the ring's configuration, and what it would cost. Start with {@link
- * AdminReview}.
+ * Describes a change of the ring's configuration and its consequences, such as the backups that it
+ * makes useless or the keys that it loses. Start with {@link AdminReview}.
  */
 @NullMarked
 package io.countersign.deploy.review.internal.changes;
