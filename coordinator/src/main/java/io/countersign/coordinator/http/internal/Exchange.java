@@ -80,7 +80,8 @@ final class Exchange {
   void serve() {
     // A route has its own deadlines, so the silence of a long poll must not fail it.
     in.addIdleTimeoutListener(silence -> false);
-    Peer peer = new Peer(socket.client(), connection.session(), this::onProof);
+    Peer peer =
+        new Peer(socket.client(), connection.session(), connection.certificates(), this::onProof);
     boolean known = service.isKnown(peer);
     if (known) {
       socket.proved();

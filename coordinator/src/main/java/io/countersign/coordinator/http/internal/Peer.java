@@ -13,26 +13,28 @@ import javax.net.ssl.SSLSession;
  *
  * @param address the client's, also if it calls through a listed proxy
  * @param tls empty for plain HTTP
+ * @param certificates the chain that the client showed in the handshake, or nothing. The client has
+ *     proved that it holds the first certificate's private key
  * @param onProof tells the listener that the sender has shown valid credentials
  */
-public record Peer(InetAddress address, Optional<SSLSession> tls, Runnable onProof) {
-  /** Marks a session without a certificate, to save an exception in each later call. */
-  private static final String ANONYMOUS = "countersign.anonymous";
+public record Peer(
+    InetAddress address,
+    Optional<SSLSession> tls,
+    List<X509Certificate> certificates,
+    Runnable onProof) {
+  /** Takes the certificates from the session. */
+  public Peer(InetAddress address, Optional<SSLSession> tls, Runnable onProof) {
+    this(address, tls, tls.map(Peer::certificatesOf).orElse(List.of()), onProof);
+  }
 
   /**
-   * Returns the chain that the client showed in the handshake, or nothing. The client has proved
-   * that it holds the first certificate's private key.
+   * Returns the client's chain, or nothing. It stores no result in the session. Java would then
+   * send a new session ticket after the reply, at which Java's HTTP client drops the connection.
    */
-  public List<X509Certificate> certificates() {
-    if (tls.isEmpty() || tls.get().getValue(ANONYMOUS) != null) {
-      return List.of();
-    }
+  static List<X509Certificate> certificatesOf(SSLSession session) {
     try {
-      return Arrays.stream(tls.get().getPeerCertificates())
-          .map(X509Certificate.class::cast)
-          .toList();
+      return Arrays.stream(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
     } catch (SSLPeerUnverifiedException none) {
-      tls.get().putValue(ANONYMOUS, true);
       return List.of();
     }
   }

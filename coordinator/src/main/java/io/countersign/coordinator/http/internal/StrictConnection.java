@@ -1,6 +1,8 @@
 package io.countersign.coordinator.http.internal;
 
 import java.nio.ByteBuffer;
+import java.security.cert.X509Certificate;
+import java.util.List;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSession;
@@ -43,6 +45,7 @@ final class StrictConnection extends HttpConnection {
   private final Optional<SSLEngine> tls;
   private final WebListener.Limits limits;
   private final Object reading = new Object();
+  private volatile @Nullable List<X509Certificate> certificates;
   private volatile Scheduler.@Nullable Task headTimer;
 
   /**
@@ -88,6 +91,18 @@ final class StrictConnection extends HttpConnection {
 
   Optional<SSLSession> session() {
     return tls.map(SSLEngine::getSession);
+  }
+
+  /**
+   * Returns the client's certificates. It reads them once, since having none costs an exception.
+   */
+  List<X509Certificate> certificates() {
+    List<X509Certificate> known = certificates;
+    if (known == null) {
+      known = session().map(Peer::certificatesOf).orElse(List.of());
+      certificates = known;
+    }
+    return known;
   }
 
   /** Returns the limits of a head, in words. */

@@ -129,7 +129,7 @@ class JobApiIT {
             Proxy.newProxyInstance(
                 getClass().getClassLoader(),
                 new Class<?>[] {SSLSession.class},
-                (self, method, arguments) -> method.getName().equals("getValue") ? null : chain);
+                (self, method, arguments) -> chain);
     Peer peer = new Peer(InetAddress.getLoopbackAddress(), Optional.of(session), () -> {});
     Request request = Request.of("GET", SUBMIT, List.of(), Body.of(Octets.EMPTY), peer);
 
