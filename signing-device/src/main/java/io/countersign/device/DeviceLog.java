@@ -55,7 +55,7 @@ public final class DeviceLog implements AutoCloseable {
   private final Optional<LedgerSnapshot> memory;
   private @Nullable LedgerReplay replay;
 
-  private DeviceLog(LogStore store, NodeLog log, LedgerReplay replay) {
+  DeviceLog(LogStore store, NodeLog log, LedgerReplay replay) {
     this.store = store;
     this.log = log;
     this.committer = GroupCommitter.start(log, APPENDS_WAITING);
@@ -112,11 +112,6 @@ public final class DeviceLog implements AutoCloseable {
     LedgerReplay replay = new LedgerReplay(DeviceLimits.DEFAULT, clock);
     NodeLog log = NodeLog.open(store, owner(device, identity), clock, segmentOctets, replay);
     return new DeviceLog(store, log, replay);
-  }
-
-  /** Wraps an open log that contains no signing action, and takes ownership of it. */
-  static DeviceLog ofNew(LogStore store, NodeLog log, Clock clock) {
-    return new DeviceLog(store, log, new LedgerReplay(DeviceLimits.DEFAULT, clock));
   }
 
   static LogOwner owner(String device, IdentitySigner identity) {

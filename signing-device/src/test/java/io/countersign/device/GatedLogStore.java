@@ -1,5 +1,6 @@
 package io.countersign.device;
 
+import io.countersign.device.internal.log.LedgerReplay;
 import io.countersign.protocol.log.LogLimits;
 import io.countersign.protocol.log.LogStore;
 import io.countersign.protocol.log.NodeLog;
@@ -35,7 +36,7 @@ final class GatedLogStore implements LogStore {
             clock,
             LogLimits.SEGMENT_OCTETS);
     shut();
-    return DeviceLog.ofNew(this, log, clock);
+    return new DeviceLog(this, log, new LedgerReplay(DeviceLimits.DEFAULT, clock));
   }
 
   void shut() {

@@ -44,8 +44,6 @@ final class LibcryptoCurves {
 
   static native int EC_KEY_set_private_key(long key, long scalar);
 
-  static native int EC_KEY_set_public_key(long key, long point);
-
   static native int EC_KEY_oct2key(long key, byte[] point, long length, long context);
 
   static native long EC_GROUP_new_by_curve_name(int nid);

@@ -272,7 +272,7 @@ class CertificateRenewalIT {
   private void propose(String party, X509Certificate certificate, boolean keepFormer) {
     Instant now = NOW.plus(Duration.ofHours(12));
     ProposedRecord.check(
-        RingChange.of(ring).renew(party, certificate, keepFormer).record(now),
+        RingChange.of(ring).renew(party, certificate, keepFormer).configuration(now),
         ring,
         now,
         /* asIssued= */ false);

@@ -38,7 +38,6 @@ final class WitnessCheck {
   private final Ring.Party party;
   private final List<Ring.Party> otherKeys;
   private final Optional<List<Path>> archives;
-  private final int batch;
   private final Map<LogHead, Contradiction> missing = new HashMap<>();
   private final List<Contradiction> shown = new ArrayList<>();
   private long count;
@@ -49,24 +48,10 @@ final class WitnessCheck {
    */
   WitnessCheck(
       Path folder, Ring.Party party, List<Ring.Party> otherKeys, Optional<List<Path>> archives) {
-    this(folder, party, otherKeys, archives, BATCH);
-  }
-
-  WitnessCheck(Path folder, Ring.Party party, List<Ring.Party> otherKeys, int batch) {
-    this(folder, party, otherKeys, Optional.of(List.of()), batch);
-  }
-
-  private WitnessCheck(
-      Path folder,
-      Ring.Party party,
-      List<Ring.Party> otherKeys,
-      Optional<List<Path>> archives,
-      int batch) {
     this.archives = archives;
     this.otherKeys = otherKeys;
     this.folder = folder;
     this.party = party;
-    this.batch = batch;
   }
 
   /** Collects the audited node's checkpoints from one witness's log while that log is verified. */
@@ -100,7 +85,7 @@ final class WitnessCheck {
       }
       heads++;
       newest = Math.max(newest, statement.n());
-      if (missing.size() >= batch) {
+      if (missing.size() >= BATCH) {
         report(read(ignored -> {}));
       }
       LogHead head = new LogHead(statement.n(), statement.hash().hex());

@@ -37,6 +37,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -58,12 +59,11 @@ public final class DeliveryParts {
   private final Terminal terminal;
 
   private DeliveryParts() throws JOSEException {
-    Trust trust = Trust.of(SampleKey.PUBLIC).withLinkKey(service.toPublicJWK().toJSONString());
+    List<String> linkKeys = new ArrayList<>(List.of(service.toPublicJWK().toJSONString()));
     for (KeyUse use : List.of(KeyUse.SIGNATURE, KeyUse.ENCRYPTION)) {
-      trust =
-          trust.withLinkKey(
-              new RSAKey.Builder(SampleKey.PUBLIC).keyUse(use).build().toJSONString());
+      linkKeys.add(new RSAKey.Builder(SampleKey.PUBLIC).keyUse(use).build().toJSONString());
     }
+    Trust trust = new Trust(Trust.of(SampleKey.PUBLIC).issuers(), linkKeys);
     // With an RSA key, encrypting to the terminal takes no ephemeral key pair.
     Terminal.Identity identity =
         new Terminal.Identity(

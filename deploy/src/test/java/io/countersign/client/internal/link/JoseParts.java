@@ -117,8 +117,10 @@ public final class JoseParts {
                 Form.JSON,
                 jwk ->
                     PinnedKeys.of(
-                        new Trust(List.of(), rsa)
-                            .withLinkKey(new String(jwk, StandardCharsets.UTF_8))),
+                        new Trust(
+                            List.of(),
+                            List.of(
+                                rsa.get(0), rsa.get(1), new String(jwk, StandardCharsets.UTF_8)))),
                 Scene.utf8(service.toPublicJWK().toJSONString()))
             .refusing(EvidenceException.class, IllegalArgumentException.class));
   }

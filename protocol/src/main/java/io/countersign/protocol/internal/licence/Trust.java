@@ -79,13 +79,6 @@ public record Trust(List<Issuer> issuers, List<String> linkKeys) {
     return new Trust(List.of(new Issuer(key, "", List.of())), List.of());
   }
 
-  /** Returns these keys and a service's key. */
-  public Trust withLinkKey(String key) {
-    List<String> all = new ArrayList<>(linkKeys);
-    all.add(key);
-    return new Trust(issuers, all);
-  }
-
   private static ObjectNode object(String json) {
     return Json.read(CHECK, json.getBytes(StandardCharsets.UTF_8), ObjectNode.class);
   }

@@ -119,15 +119,10 @@ public final class ProposedRecord {
   }
 
   /**
-   * Checks a record that is a valid successor of the current one.
+   * Checks a record that is a valid successor of the current one, with its access policy.
    *
    * @throws EvidenceException {@code ring-record:date}, {@code ring-record:change}
    */
-  public static void check(RingRecord next, Ring ring, Instant now, boolean asIssued) {
-    check(new Configuration(next, ring.policy()), ring, now, asIssued);
-  }
-
-  /** Like {@link #check(RingRecord, Ring, Instant, boolean)}, with the access policy. */
   public static void check(Configuration content, Ring ring, Instant now, boolean asIssued) {
     RingRecord next = content.record();
     ProposedRecord proposed = new ProposedRecord(ring, content, now, asIssued);

@@ -45,7 +45,7 @@ class RingRenewalTest {
     RingChange change = prepare(LATER).of(ring);
     RingRecord record = change.record(LATER);
 
-    ProposedRecord.check(record, ring, LATER, /* asIssued= */ false);
+    ProposedRecord.check(change.configuration(LATER), ring, LATER, /* asIssued= */ false);
     assertThat(Renewal.requestName(ring, record)).isEqualTo("renewal-2-of-test");
     MADE.take(ring, change);
 
