@@ -356,7 +356,9 @@ class Release030SamplesIT {
 
   private static String extension(String pem, RingExtensions which)
       throws IOException, GeneralSecurityException {
-    return new String(Certificates.read(samples.der(pem)).getExtensionValue(which.oid()), UTF_8);
+    return new String(
+        Certificates.read(samples.der(pem)).getExtensionValue(which.of().getExtnId().getId()),
+        UTF_8);
   }
 
   /** With a card, the command decrypts the whole file and checks each share against the record. */

@@ -108,10 +108,6 @@ public final class LogVerification {
     }
   }
 
-  static Result of(LogStore store, NodeIdentity identity, LogVerifier verifier) throws IOException {
-    return of(store, identity, verifier, ReplayStart.FIRST, NO_VISITOR);
-  }
-
   static Result of(
       LogStore store,
       NodeIdentity identity,

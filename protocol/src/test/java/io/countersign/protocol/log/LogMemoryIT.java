@@ -83,7 +83,13 @@ class LogMemoryIT {
     assertThat(numbers).endsWith(100L).hasSizeLessThan(15).isSorted();
     assertThat(numbers).as("the latest of each node").containsSubsequence(98L, 99L, 100L);
     assertThat(read.get(0)).as("as it stood").isEqualTo(LogRecord.ofLine(read.get(0).line()));
-    assertThat(LogVerification.of(store, cobalt.identity(), cobalt::verify))
+    assertThat(
+            LogVerification.of(
+                store,
+                cobalt.identity(),
+                cobalt::verify,
+                ReplayStart.FIRST,
+                LogVerification.NO_VISITOR))
         .isInstanceOf(LogVerification.Sound.class);
   }
 
@@ -373,7 +379,13 @@ class LogMemoryIT {
     int last = store.segments.size();
     alter(store, 2);
     open(store, new ArrayList<>(), TestNode.CLOCK).close();
-    assertThat(LogVerification.of(store, cobalt.identity(), cobalt::verify))
+    assertThat(
+            LogVerification.of(
+                store,
+                cobalt.identity(),
+                cobalt::verify,
+                ReplayStart.FIRST,
+                LogVerification.NO_VISITOR))
         .isInstanceOf(LogVerification.Damaged.class);
 
     alter(store, last);

@@ -252,7 +252,8 @@ class LogRecoveryIT {
   }
 
   private LogVerification.Result verification(MemoryStore store) throws IOException {
-    return LogVerification.of(store, cobalt.identity(), cobalt::verify);
+    return LogVerification.of(
+        store, cobalt.identity(), cobalt::verify, ReplayStart.FIRST, LogVerification.NO_VISITOR);
   }
 
   private void assertDamaged(String what, byte[] octets) throws IOException {

@@ -23,10 +23,6 @@ public enum RingExtensions {
     this.oid = ARC + number;
   }
 
-  public String oid() {
-    return oid;
-  }
-
   /** Returns the extension whose value is the sequence of these fields. */
   public Extension of(ASN1Encodable... fields) {
     try {

@@ -101,7 +101,7 @@ class MemberCertificateTest {
     String stated =
         Octets.of(
                 Certificates.read(share.signed(content))
-                    .getExtensionValue(RingExtensions.SHARES.oid()))
+                    .getExtensionValue(RingExtensions.SHARES.of().getExtnId().getId()))
             .hex();
     assertThat(ring.key(TestRing.MAIN).orElseThrow().families().values())
         .isNotEmpty()
