@@ -45,7 +45,8 @@ lose_and_restore_site() {
   ship_release "without $1"
   stage "$1 is destroyed, and a release is signed"
   renew_without "$1"
-  await_plan "backup restore $1 $1-"
+  # Until the site's heartbeats are missed, status takes the silence for a failed token.
+  await_plan "backup restore $1 $1-pulse"
   ! survives_any_loss || fail "status says that the ring would survive another loss"
   stage "the other sites renew their backups"
 
