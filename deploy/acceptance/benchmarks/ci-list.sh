@@ -1,43 +1,38 @@
 #!/usr/bin/env bash
 # A benchmark, outside CI: a release as docs/guides/sign-a-release-from-ci.md makes it. Needs jose, jq, gpg and gpgv.
 # A CI job asks with a signing list, two people compare and approve, the job collects, and 'verify --list' checks the result.
-# The keys are locked, sign only OpenPGP, and demand a comparison. The ring is 2-of-3, with a process for each node.
+# The ring is the recommended one, as 'up --formats openpgp --coordinators 3' makes it, with a process for each node.
 #   FILES   the numbers of files (default: "100 1000")
 #   BYTES   the size of each file (default: 20000)
 #   FORMS   'each' for a file of evidence for each signature, 'one' for one in all, with signed paths (default: "each one")
-#   TYPE    of the keys: rsa (default) or ed25519
-#   KEYS    the number of keys that share the files (default: 1)
+#   TYPE    of the keys: ed25519 (default) or rsa
 #   WARM    the number of files that warm the nodes up (default: 200)
+#   UNLOCK  'request' locks the keys
 #   UP      further options of 'up'
 #
-# Signing is compared with the same job's plain batch of as many raw files, without evidence, under a locked key without limits.
+# Signing is compared with the same job's plain batch of as many raw files, without evidence, under a key without limits.
+# It is also compared with gpg, which is started for each of the same files, and has a local key of the same type without a passphrase.
 # A time is that of whole commands. An unsigned file is a failure, and a missed goal is not.
 # shellcheck source=deploy/acceptance/scenarios/library.sh
 . "$(dirname "$0")/../scenarios/library.sh"
 unset COUNTERSIGN_CLIENT_OPTS COUNTERSIGN_JAVA_OPTS NODE_JIT
-read -ra options <<<"--devices 3 --threshold 2 --record-version 6 --bits 2048 --heartbeat-sources 0 --wait 600 ${UP:-}"
-mapfile -t keys < <(seq -f 'release-%g' "${KEYS:-1}")
-approvers='ada bo' connection=$work/people/ring.connection
+read -ra options <<<"${UP:-}"
+read -ra key_options <<<"--type ${TYPE:-ed25519} ${UNLOCK:+--unlock $UNLOCK}"
+approvers='ada alan' connection=$work/people/ring.connection
 declare -A took
 mkdir "$work"/{step,people,gnupg}
 cd "$work/step"
 export GNUPGHOME=$work/gnupg
 
 make_ring() {
-  local key type=(--type "${TYPE:-rsa}")
-  new_cards ada bo cy
-  cheapen ada bo cy
-  must "$countersign" up "${options[@]}" --people "$(printf '%s\n' "$work"/people/*.enrol | paste -sd,)"
+  must "$countersign" up --formats openpgp --coordinators 3 --wait 600 "${key_options[@]}" "${options[@]}"
+  cp "$COUNTERSIGN_HOME"/people/local/*.{card,pin} "$work/people"
   share_connection
-  approved key add plain "${type[@]}" --unlock request --yes
-  for key in "${keys[@]}"; do
-    approved key add "$key" "${type[@]}" --as openpgp --compare always --unlock request --yes
-    approved key public "$key" --as openpgp --user-id "$key@example.org" -o "$key.asc"
-    gpg --dearmor <"$key.asc" >>keys.gpg
-  done
+  gpg --dearmor <keys/packages.asc >keys.gpg
+  approved key add plain "${key_options[@]}" --yes
   must jose jwk gen -i '{"alg": "RS256", "kid": "trial"}' -o issuer.key
   must jose jwk pub --set -i issuer.key -o issuer.jwks
-  approved member add-requester pipeline --key "plain$(printf ',%s' "${keys[@]}")" --yes \
+  approved member add-requester pipeline --key plain,packages --yes \
     --oidc-issuer https://localhost --oidc-keys issuer.jwks --oidc-claim repository=acme/app
   share_connection
   jq -n --arg aud "countersign:$(fingerprint amber)" '{$aud, iss: "https://localhost", repository: "acme/app", iat: (now | floor), exp: (now + 7200 | floor)}' |
@@ -50,7 +45,7 @@ make_files() {
   rm -rf dist signed evidence
   inputs=()
   for n in $(seq "$1"); do
-    folder=dist/org/example/${keys[n % ${#keys[@]}]}/example-platform-module-$n/2.4.0
+    folder=dist/org/example/example-platform-module-$n/2.4.0
     mkdir -p "$folder"
     inputs+=("$folder/example-platform-module-$n-2.4.0-sources.jar")
     head -c "${BYTES:-20000}" /dev/urandom >"${inputs[-1]}"
@@ -58,12 +53,9 @@ make_files() {
 }
 # print_list FORM
 print_list() {
-  local key
   echo 'from = dist'
   [ "$1" = each ] || printf '%s = true\n' one-evidence-file signed-paths
-  echo 'sign = ['
-  for key in "${keys[@]}"; do echo "{ files = \"org/example/$key/**/*.jar\", as = openpgp, key = $key }"; done
-  echo ']'
+  echo 'sign = [{ files = "**/*.jar", as = openpgp }]'
 }
 
 # timed NAME COMMAND...: keeps the seconds in ${took[NAME]}.
@@ -90,6 +82,15 @@ gpgv_accepts() {
   local file
   for file in "${inputs[@]}"; do must gpgv --keyring ./keys.gpg "signed/${file#dist/}.asc" "$file"; done
 }
+make_gpg_key() {
+  local algorithm=ed25519
+  [ "${TYPE:-}" != rsa ] || algorithm=rsa3072
+  must gpg --batch --passphrase '' --quick-generate-key local@example.org $algorithm sign
+}
+gpg_signs() {
+  local file
+  for file in "${inputs[@]}"; do must gpg --batch --armor --detach-sign "$file"; done
+}
 
 # plain COUNT
 plain() {
@@ -106,8 +107,10 @@ listed() {
   signed list --list signing.conf
   timed verify must "$countersign" verify --list signing.conf --ring "$connection" --require compared=2
   timed gpgv gpgv_accepts
+  timed gpg gpg_signs
   say "$1 files, evidence '$2':"
   say "  collect: $(figure "${took[plain]} / ${took[list]}") of a plain batch's rate (goal 0.9); ${took[list]} s against ${took[plain]} s"
+  say "  collect: $(figure "${took[list]} / ${took[gpg]}") times gpg with a local key; ${took[list]} s against ${took[gpg]} s"
   say "  ask: ${took[list-ask]} s against ${took[plain-ask]} s; approve: ${took[list-approve]} s against ${took[plain-approve]} s"
   say "  verify: $(figure "${took[verify]} / ${took[gpgv]}") times gpgv (goal 2 for 1,000 in one file); ${took[verify]} s against ${took[gpgv]} s"
   say "  evidence: $(figure "$(bytes evidence) / 2^20") MiB (goal 10 for 1,000 in one file)"
@@ -115,6 +118,7 @@ listed() {
 }
 
 make_ring
+make_gpg_key
 [ "${WARM:-200}" = 0 ] || plain "${WARM:-200}"
 for count in ${FILES:-100 1000}; do
   plain "$count"

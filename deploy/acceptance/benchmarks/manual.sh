@@ -4,7 +4,7 @@
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
 here=$root/deploy/acceptance/benchmarks
-[ $# -gt 0 ] || set -- release load peers service acme formats fetch
+[ $# -gt 0 ] || set -- release coordinators load peers service acme formats fetch
 
 load() {
   "$countersign" up --wait 600 &&
@@ -13,9 +13,9 @@ load() {
 }
 measure() {
   case $1 in
-    release) TYPE=ed25519 FORMS=one bash "$here/ci-list.sh" && TYPE=rsa FORMS=one FILES=100 bash "$here/ci-list.sh" ;;
+    release) FORMS=one bash "$here/ci-list.sh" && TYPE=rsa FORMS=one FILES=100 bash "$here/ci-list.sh" ;;
     load) load ;;
-    peers | fetch) bash "$here/$1.sh" ;;
+    coordinators | peers | fetch) bash "$here/$1.sh" ;;
     service) ROUNDS=3 bash "$here/service.sh" ;;
     acme) CERTIFICATES=600 bash "$here/acme.sh" ;;
     formats) MIB=1024 bash "$here/formats.sh" ;;
