@@ -58,7 +58,8 @@ lose_and_restore_site() {
   await_renewed
   until_true 120 survives_any_loss
   has_token "$1" "$1"
-  stores_coordinator "$1" "$(status | jq .record)" || fail "the store lacks a new backup of $1-coordinator"
+  # Status calls a backup current while it still restores its node, so the one of the last record may be on its way.
+  until_true 120 stores_coordinator "$1" "$(status | jq .record)"
   stage "status is good, and the ring would survive the loss of any site"
 }
 
