@@ -29,7 +29,7 @@ words_in() { grep -aoP '^(words)? *\K[a-z]{5}([ -][a-z]{5}){7,}$' "$1" | tr - ' 
 
 # type_step HOST COMMAND
 type_step() {
-  local command=$2 word file status=0
+  local command=$2 word file status=0 repeats=0
   command=${command//CARD/$1.card} command=${command//CONNECTION/team.connection}
   [[ $command != *PINFILE* ]] || command=${command//URI/$(token_uri "$1")} command=${command//PINFILE/token.pin}
   [[ $command != *TICKET* ]] || { command=$(sed -E "s/( TICKETS?)+/ $(xargs <"$work/tickets")/" <<<"$command") && rm "$work/tickets"; }
@@ -43,6 +43,11 @@ type_step() {
   echo "$command" >>"$work/steps"
   on "user@$1" 'touch .before'
   try_typed "$1" "$command" || status=$?
+  # The ring's own record, such as the one that ends a resharing, can overtake a change. The command then asks to be repeated.
+  while [ $status = 3 ] && has_line 'while this request waited: repeat the command' "$typed_log" && [ $((repeats += 1)) -le 3 ]; do
+    say "  [$1] again, because another record came first"
+    try_typed "$1" "$command" && status=0 || status=$?
+  done
   # Doctor and status fail while they find more to do.
   [[ $status =~ ^[04]$ || "$2 $status" =~ (doctor\ 1|status\ [125])$ ]] || fail "exit $status: $(tail -n 15 "$typed_log")"
   word=$(words_in "$typed_log")
