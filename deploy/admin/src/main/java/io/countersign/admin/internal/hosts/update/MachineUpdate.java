@@ -9,6 +9,7 @@ import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.hosts.SiteApprovers;
 import io.countersign.admin.internal.session.LiveRing;
 import io.countersign.admin.internal.session.Session;
+import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.Ticker;
 import io.countersign.coordinator.internal.assessment.cures.UnlockAdvice;
 import io.countersign.deploy.client.internal.CoordinatorState;
@@ -24,6 +25,7 @@ import io.countersign.protocol.evidence.Software;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -47,6 +49,9 @@ public final class MachineUpdate {
           Role.SERVICE,
           Role.SATELLITE,
           Role.HEARTBEAT);
+
+  private static final Duration RECORD_WAIT = Duration.ofSeconds(30);
+  private static final Duration POLL = Duration.ofMillis(500);
 
   /**
    * The build that the nodes now have.
@@ -146,11 +151,7 @@ public final class MachineUpdate {
     Map<String, String> results = new LinkedHashMap<>();
     List<SupervisedNode> restarts = new ArrayList<>();
     for (SupervisedNode node : nodes) {
-      if (node.ownRing().software().build(build.hash()).isEmpty()) {
-        throw mistake(
-            "%s lacks record %d, which names the build: start it, or copy the record to it"
-                .formatted(node.name(), live.ring().sequence()));
-      }
+      awaitRecord(node, build, live.ring().sequence(), ticker);
       boolean running = node.process().isPresent();
       // A node that runs the build without having it as its choice was on its way back.
       boolean moved = node.runs(directory) && node.choice().chosen().equals(build.hash());
@@ -189,6 +190,27 @@ public final class MachineUpdate {
     named.add(build.hash());
     store.retain(named);
     return results;
+  }
+
+  /**
+   * Requires that a node has the record that names the build. A running node gets time to receive
+   * it, because {@code ring software} waits only for the devices.
+   */
+  private static void awaitRecord(
+      SupervisedNode node, Software.Build build, long sequence, Ticker ticker)
+      throws IOException, InterruptedException {
+    Deadline deadline = ticker.after(RECORD_WAIT);
+    while (node.ownRing().software().build(build.hash()).isEmpty()) {
+      boolean running = node.process().isPresent();
+      if (!running || !deadline.pause(POLL)) {
+        throw mistake(
+            "%s lacks record %d, which names the build: %s, or copy the record to it"
+                .formatted(
+                    node.name(),
+                    sequence,
+                    running ? "it runs, so see why in 'countersign status'" : "start it"));
+      }
+    }
   }
 
   /** Puts the serving coordinator after the others, so that clients see only one takeover. */

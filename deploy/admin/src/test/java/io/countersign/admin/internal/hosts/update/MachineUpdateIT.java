@@ -137,9 +137,32 @@ class MachineUpdateIT {
     FakeNode device = machine.add("device-1");
     machine.add("coordinator-1").ownRing = FakeMachine.MADE.freshRing();
 
-    assertThatThrownBy(machine::update).hasMessageContaining("coordinator-1 lacks record 1");
+    assertThatThrownBy(machine::update)
+        .hasMessageContaining("coordinator-1 lacks record 1")
+        .hasMessageContaining("it runs, so see why in 'countersign status'");
 
     assertThat(device.stops).isEmpty();
+  }
+
+  @Test
+  void aRunningNodeGetsTimeToReceiveTheRecord() throws Exception {
+    FakeNode coordinator = machine.add("coordinator-1");
+    coordinator.ownRing = FakeMachine.MADE.freshRing();
+    machine.ticker.in(5, () -> coordinator.ownRing = FakeMachine.RING);
+
+    assertThat(machine.update()).containsEntry("coordinator-1", "restarted");
+  }
+
+  @Test
+  void aStoppedNodeThatLacksTheRecordIsRefusedAtOnce() throws Exception {
+    FakeNode coordinator = machine.add("coordinator-1");
+    coordinator.ownRing = FakeMachine.MADE.freshRing();
+    coordinator.end();
+    long began = machine.ticker.seconds();
+
+    assertThatThrownBy(machine::update).hasMessageContaining("names the build: start it");
+
+    assertThat(machine.ticker.seconds()).isEqualTo(began);
   }
 
   @Test
