@@ -15,6 +15,11 @@ import java.util.List;
  * steps give the nodes new keys at the same addresses.
  */
 public final class Rebuilding {
+  /** The ring reshares by itself, and the record of that would overtake a change that waits. */
+  private static final Step AWAIT_RESHARING =
+      Step.byHand(
+          "wait until 'countersign status' shows no resharing, or the next change must be approved twice");
+
   private Rebuilding() {}
 
   /**
@@ -61,9 +66,13 @@ public final class Rebuilding {
     steps.addAll(afterRequest(ring, node, List.of(node)));
     if (RingSites.isSite(ring, node)) {
       String next = successor(ring, node);
-      steps.addAll(
+      List<Step> backup =
           Cures.inheritBackup(
-              tokensAndBackups, node, List.of(next, next + RingSites.SOURCE_SUFFIX)));
+              tokensAndBackups, node, List.of(next, next + RingSites.SOURCE_SUFFIX));
+      if (!backup.isEmpty()) {
+        steps.add(AWAIT_RESHARING);
+        steps.addAll(backup);
+      }
     }
     if (tokensAndBackups.renews(node)) {
       steps.add(Cures.REVIEW);

@@ -244,6 +244,14 @@ class CurePlanIT {
   }
 
   @Test
+  void theBackupOfARebuiltDeviceIsRequestedAfterItsResharing() {
+    approveBackups("bo", "cy", "dee");
+    silence("ams", "ams-pulse");
+    assertThat(String.join("\n", assess().plan().stream().map(Step::line).toList()))
+        .containsSubsequence("ring rebuild", "shows no resharing", "backup ams2 ams2-pulse");
+  }
+
+  @Test
   void withoutBackupsNeitherDeviceIsStopped() {
     assertThat(commands(assess("fra", "ams")))
         .anyMatch(line -> line.startsWith("ring join ams2.welcome"))
