@@ -55,7 +55,7 @@ make_files() {
 print_list() {
   echo 'from = dist'
   [ "$1" = each ] || printf '%s = true\n' one-evidence-file signed-paths
-  echo 'sign = [{ files = "**/*.jar", as = openpgp }]'
+  echo 'sign = [{ files = "**/*.jar", as = openpgp, key = packages }]'
 }
 
 # timed NAME COMMAND...: keeps the seconds in ${took[NAME]}.
