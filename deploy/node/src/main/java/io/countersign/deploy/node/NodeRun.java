@@ -45,8 +45,8 @@ final class NodeRun {
   private final OwnEntry ownEntry;
   private final Optional<SharedNode> shared = SharedNode.current();
 
-  /** The exit code. An actor system that stops without setting it has left its cluster. */
-  private volatile NodeExit exit = NodeExit.REJOIN;
+  /** The exit code, once a reason to stop has been logged. */
+  private volatile Optional<NodeExit> exit = Optional.empty();
 
   NodeRun(CommonConfig config, OwnKeys keys, Clock clock) {
     this.config = config;
@@ -131,14 +131,14 @@ final class NodeRun {
       retention.stop();
       part.ended();
     }
-    return exit;
+    // The other members can remove a moved or revoked node before it has stopped itself.
+    return exit.orElseGet(this::exitAfterStop);
   }
 
   private static NodePart open(Opener opener, Function<Throwable, NodeExit> exitOf) {
     try {
       return opener.open();
     } catch (IOException | UncheckedIOException | ShareFileException e) {
-
       throw new NodeStopException(exitOf.apply(e), Causes.of(e), e);
     } catch (IllegalArgumentException e) {
       // A component rejected a value from node.conf or the configuration record.
@@ -162,18 +162,21 @@ final class NodeRun {
     return keys.ring().revokes(config.node());
   }
 
-  /** Returns the exit code, taking into account a record that revoked or changed this node. */
+  /**
+   * Returns the exit code of a role that has stopped, and logs a record that revoked or changed
+   * this node. Without such a record, the node has left its cluster and should join again.
+   */
   private NodeExit exitAfterStop() {
     if (isRevoked()) {
       setExit(NodeExit.REVOKED, "the ring's configuration revokes this node");
     } else {
       ownEntry.change().ifPresent(reason -> setExit(NodeExit.REJOIN, reason));
     }
-    return exit;
+    return exit.orElse(NodeExit.REJOIN);
   }
 
   private void setExit(NodeExit result, String reason) {
-    exit = result;
+    exit = Optional.of(result);
     LOG.atLevel(result == NodeExit.STANDBY ? Level.WARN : Level.ERROR)
         .log("this node ends with exit code {}: {}", result.code(), reason);
   }
