@@ -23,6 +23,12 @@ measure() {
   esac
 }
 
+# A missing program would otherwise show only late in the run, and leave a hole in it.
+declare -A programs=([peers]=cosign [service]='wrk vault' [acme]=pebble [formats]='rpmsign osslsigncode' [release]='jose gpg' [coordinators]=nft)
+for part; do
+  for program in ${programs[$part]:-}; do command -v "$program" >/dev/null || fail "the part '$part' needs $program: install it"; done
+done
+
 say "$(nproc) cores of$(grep -m 1 'model name' /proc/cpuinfo | cut -d: -f2), $(java -version 2>&1 | sed -n 1p), $("$countersign" --version)"
 failed=()
 for part; do
