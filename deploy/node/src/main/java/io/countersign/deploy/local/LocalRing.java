@@ -1,5 +1,6 @@
 package io.countersign.deploy.local;
 
+import io.countersign.deploy.local.internal.ProcessExit;
 import io.countersign.deploy.local.internal.SharedProcess;
 import java.io.File;
 import java.io.IOException;
@@ -192,7 +193,7 @@ public final class LocalRing {
   }
 
   private static void end(ProcessHandle process) throws InterruptedException {
-    CompletableFuture<ProcessHandle> gone = process.onExit();
+    CompletableFuture<ProcessHandle> gone = ProcessExit.of(process);
     process.destroy();
     try {
       gone.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);

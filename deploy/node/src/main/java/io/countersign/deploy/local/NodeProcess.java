@@ -1,6 +1,7 @@
 package io.countersign.deploy.local;
 
 import io.countersign.deploy.local.internal.LastExit;
+import io.countersign.deploy.local.internal.ProcessExit;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -121,7 +122,7 @@ public final class NodeProcess {
     Set<ProcessHandle> running = new HashSet<>(NodeSearch.running(folder.config()));
     ownProcess().ifPresent(running::add);
     for (ProcessHandle process : running) {
-      CompletableFuture<ProcessHandle> gone = process.onExit();
+      CompletableFuture<ProcessHandle> gone = ProcessExit.of(process);
       process.destroyForcibly();
       gone.join();
     }

@@ -1,6 +1,7 @@
 package io.countersign.deploy.local;
 
 import io.countersign.deploy.config.ConfigException;
+import io.countersign.deploy.local.internal.ProcessExit;
 import io.countersign.deploy.local.internal.SharedProcess;
 import io.countersign.deploy.node.NodeExit;
 import io.countersign.deploy.node.internal.SharedNode;
@@ -237,7 +238,7 @@ public final class Supervisor implements AutoCloseable {
     watched.startedNanos = System.nanoTime();
     events.accept(watched.node.name() + ": runs already (pid " + process.pid() + ")");
     CompletableFuture<Void> unused =
-        process.onExit().thenAcceptAsync(ended -> onEnd(watched, Optional.empty()), thread);
+        ProcessExit.of(process).thenAcceptAsync(ended -> onEnd(watched, Optional.empty()), thread);
   }
 
   private void spawn(Watched watched) throws IOException {
@@ -367,7 +368,7 @@ public final class Supervisor implements AutoCloseable {
 
   private static CompletableFuture<Void> allGone(List<ProcessHandle> processes) {
     return CompletableFuture.allOf(
-        processes.stream().map(ProcessHandle::onExit).toArray(CompletableFuture<?>[]::new));
+        processes.stream().map(ProcessExit::of).toArray(CompletableFuture<?>[]::new));
   }
 
   private static Optional<ProcessHandle> aliveOf(Watched watched) {

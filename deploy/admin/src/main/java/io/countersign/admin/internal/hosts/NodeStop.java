@@ -1,6 +1,7 @@
 package io.countersign.admin.internal.hosts;
 
 import io.countersign.deploy.local.NodeProcess;
+import io.countersign.deploy.local.internal.ProcessExit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -34,8 +35,7 @@ public final class NodeStop {
 
   /** Returns true as soon as the process has exited, or false at the timeout. */
   public static boolean awaitExit(ProcessHandle process, Duration timeout) {
-    return process
-        .onExit()
+    return ProcessExit.of(process)
         .thenApply(ended -> true)
         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
         .join();

@@ -4,6 +4,7 @@ import io.countersign.admin.internal.hosts.NodeStop;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.NodeProcess;
 import io.countersign.deploy.local.RingFolder;
+import io.countersign.deploy.local.internal.ProcessExit;
 import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -20,7 +21,7 @@ record LocalNode(Ring.Party party, RingFolder.NodeFolder folder) implements Supe
   private record LocalProcess(ProcessHandle handle) implements Instance {
     @Override
     public boolean isAlive() {
-      return handle.isAlive();
+      return ProcessExit.isRunning(handle);
     }
 
     @Override
