@@ -21,12 +21,12 @@ class UnreapedNodeIT {
 
   @BeforeEach
   void start() throws Exception {
-    parent = new ProcessBuilder("sh", "-c", "sleep 120 & echo $!; exec sleep 120").start();
+    parent = new ProcessBuilder("sh", "-c", "sleep 120 & echo $!; exec cat").start();
     child = ProcessHandle.of(Long.parseLong(parent.inputReader().readLine())).orElseThrow();
-    // Until then the shell could reap it.
-    while (!parent.info().command().orElse("").endsWith("sleep") && parent.isAlive()) {
-      Thread.sleep(10);
-    }
+    // The echo shows that cat has replaced the shell, which could still reap the child.
+    parent.getOutputStream().write('\n');
+    parent.getOutputStream().flush();
+    assertThat(parent.inputReader().readLine()).isEmpty();
   }
 
   @AfterEach
