@@ -241,7 +241,12 @@ public final class CaDatabase {
     reservations.remove(holder);
   }
 
-  /** Stores what a signature makes of an input, if that is a certificate or CRL. Idempotent. */
+  /**
+   * Stores what a signature makes of an input, if that is a certificate or CRL. Idempotent.
+   *
+   * <p>It replaces what the same request has stored before. A coordinator that stops before it has
+   * journalled an Ed25519 signature gets another, and the requester receives only that one.
+   */
   void record(SigningInput input, Octets signature) throws IOException {
     if (input.isCrl()) {
       recordCrl(input, signature);
@@ -272,7 +277,7 @@ public final class CaDatabase {
     }
   }
 
-  /** Returns the stored entry, which is an earlier one if that has the same content. */
+  /** Returns the stored entry, which is an earlier request's if that has the same content. */
   private CaEntry store(
       SigningInput input, CertificateType type, BigInteger serial, CaEntry finished)
       throws IOException {
@@ -284,7 +289,7 @@ public final class CaDatabase {
       earlier = inventory.read(folder, name);
     }
     // Written again if it exists, because a failed write may have left it visible but not durable.
-    CaEntry entry = earlier.orElse(finished);
+    CaEntry entry = earlier.filter(it -> !it.request().equals(input.id())).orElse(finished);
     inventory.store(input.key(), type, name, entry);
     onStored.accept(input.key(), CopyLine.nameOf(type, name));
     return entry;
@@ -302,11 +307,12 @@ public final class CaDatabase {
       return;
     }
     Optional<CaEntry> newest = read(folderOf(input.key()), CRL);
+    CaEntry entry = input.finished(next.get().fields().getSignature(), signature);
     if (newest.isPresent() && input.isContentOf(newest.get())) {
-      storage.write(folderOf(input.key()), CRL, newest.get().encode());
+      CaEntry kept = newest.filter(it -> !it.request().equals(input.id())).orElse(entry);
+      storage.write(folderOf(input.key()), CRL, kept.encode());
     } else if (newest.isEmpty()
         || !CrlSuccession.isBehind(TbsCrl.ofSigned(newest.get().der()), next.get())) {
-      CaEntry entry = input.finished(next.get().fields().getSignature(), signature);
       compromised.follow(input.key(), newest, entry);
       storage.write(folderOf(input.key()), CRL, entry.encode());
     }

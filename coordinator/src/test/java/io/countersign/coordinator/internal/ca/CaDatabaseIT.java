@@ -11,6 +11,7 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.internal.x509.Certificates;
+import io.countersign.protocol.internal.x509.SignedDer;
 import io.countersign.protocol.testing.TestCrls;
 import io.countersign.protocol.testing.TestPurposes;
 import io.countersign.protocol.testing.TestRing;
@@ -171,6 +172,27 @@ class CaDatabaseIT {
 
     assertRefused(leaf(10, "2041-01-01T00:00:00Z"), "ca:serial", "serial a");
     assertThat(database.certificates(KEY, "", 10).certificates()).hasSize(2);
+  }
+
+  /** Each attempt of an Ed25519 key gives another signature, and the requester gets the last. */
+  @Test
+  void aLaterAttemptOfARequestReplacesItsSignatureButAnotherRequestDoesNot() throws IOException {
+    Octets later = Octets.of(new byte[128]);
+    for (byte[] content : List.of(leaf(10, VALID), crl(1))) {
+      SigningInput first = input(content);
+      Octets otherId = first.id().sha256();
+      database.record(first, SIGNATURE);
+      database.record(first, later);
+      database.record(new SigningInput(KEY, otherId, first.request(), first.content()), SIGNATURE);
+    }
+
+    assertThat(
+            List.of(
+                database.certificate(KEY, BigInteger.TEN).orElseThrow().entry(),
+                database.crl(KEY).orElseThrow().entry()))
+        .extracting(entry -> SignedDer.of(entry.der()).signature())
+        .containsExactly(later, later);
+    assertThat(database.certificates(KEY, "", 10).certificates()).hasSize(1);
   }
 
   @Test
