@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Plants one defect at a time in a drill's output and checks that the judge names it. */
 class JudgeIT {
@@ -232,6 +234,46 @@ class JudgeIT {
     drill.log("coordinator", "signature-released", SmallDrill.released("another"));
 
     assertThat(found()).containsExactly(Kind.DUPLICATE);
+  }
+
+  /** The coordinator logged the first signature, and stopped before it had journalled it. */
+  @Test
+  void acceptsAnEd25519ReleaseThatNobodyReceivedAndALaterAttemptReplaced() throws Exception {
+    useEd25519();
+    alsoReleased(0);
+
+    assertThat(found()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2})
+  void findsAnotherEd25519ReleaseOfTheAttemptThatAClientReceivedOrOfALaterOne(int attempt)
+      throws Exception {
+    useEd25519();
+    alsoReleased(attempt);
+
+    assertThat(found()).containsExactly(Kind.DUPLICATE);
+  }
+
+  @Test
+  void findsAnRsaReleaseThatALaterAttemptReplaced() throws Exception {
+    alsoReleased(0);
+
+    assertThat(found()).containsExactly(Kind.DUPLICATE);
+  }
+
+  private void useEd25519() throws Exception {
+    drill = new SmallDrill(folder, KeyPairGenerator.getInstance("Ed25519").generateKeyPair());
+  }
+
+  /** Logs the votes and the release of an attempt. The client's signature is of attempt 1. */
+  private void alsoReleased(int attempt) {
+    for (String device : List.of("amber", "basalt")) {
+      var vote = new HashMap<>(SmallDrill.vote(device, device + "-1", device + "-2"));
+      vote.put("attempt", attempt);
+      drill.log(device, "vote", vote);
+    }
+    drill.log("coordinator", "signature-released", SmallDrill.released(attempt, "another"));
   }
 
   @Test

@@ -56,18 +56,25 @@ final class SmallDrill {
   final Map<String, List<LogEntry>> logs = new LinkedHashMap<>();
 
   SmallDrill(Path folder) throws IOException {
+    this(folder, DOCUMENTS);
+  }
+
+  /** Does the same with another document key, which may be an Ed25519 key. */
+  SmallDrill(Path folder, KeyPair documents) throws IOException {
     this.folder = folder;
+    boolean rsa = documents.getPublic() instanceof RSAPublicKey;
     byte[] document = "a document".getBytes(StandardCharsets.UTF_8);
     Files.createDirectories(folder.resolve("documents"));
     Files.createDirectories(folder.resolve("signatures"));
     Files.write(folder.resolve("documents").resolve(ID), document);
-    Files.writeString(folder.resolve("public.pem"), pem(DOCUMENTS));
-    previous = record();
+    Files.writeString(folder.resolve("public.pem"), pem(documents));
+    previous = record(documents);
     Files.writeString(folder.resolve("ring.jws"), previous);
-    String signature = answer(sign("SHA256withRSA", DOCUMENTS, document));
+    String signature = answer(sign(rsa ? "SHA256withRSA" : "Ed25519", documents, document));
+    String algorithm = rsa ? "X-SHA256" : "Ed25519";
 
     event(0, "begin", Map.of("title", "a test", "key", "main", "machines", List.of()));
-    event(1, "asked", Map.of("request", ID, "mode", "serial", "algorithm", "X-SHA256"));
+    event(1, "asked", Map.of("request", ID, "mode", "serial", "algorithm", algorithm));
     event(2, "accepted", Map.of("request", ID));
     for (String device : List.of("amber", "basalt")) {
       decided(device + "-1", "approve");
@@ -91,7 +98,12 @@ final class SmallDrill {
   }
 
   static Map<String, Object> released(String signature) {
-    return Map.of("attempt", 1, "devices", List.of("amber", "basalt"), "signature", signature);
+    return released(1, signature);
+  }
+
+  static Map<String, Object> released(int attempt, String signature) {
+    return Map.of(
+        "attempt", attempt, "devices", List.of("amber", "basalt"), "signature", signature);
   }
 
   /** Writes a signature received by a client and returns its file name. */
@@ -265,21 +277,27 @@ final class SmallDrill {
       List<String> acknowledgements) {
     Map<String, Integer> quorums = new HashMap<>();
     devices.forEach(device -> quorums.put(device, 2));
-    RSAPublicKey key = (RSAPublicKey) pair.getPublic();
     return Map.of(
         "record",
         jws(Json.write(Map.of("name", name, "threshold", threshold, "quorums", quorums))),
         "holders",
         acknowledgements,
         "families",
-        List.of(
-            Map.of(
-                "epoch",
-                epoch,
-                "modulus",
-                key.getModulus().toString(16),
-                "publicExponent",
-                key.getPublicExponent().intValue())));
+        List.of(family(pair, epoch)));
+  }
+
+  private static Map<String, Object> family(KeyPair pair, int epoch) {
+    if (pair.getPublic() instanceof RSAPublicKey key) {
+      return Map.of(
+          "epoch",
+          epoch,
+          "modulus",
+          key.getModulus().toString(16),
+          "publicExponent",
+          key.getPublicExponent().intValue());
+    }
+    String point = hex(pair).substring(hex(pair).length() - 64);
+    return Map.of("epoch", epoch, "family", "frost", "modulus", point);
   }
 
   /** Writes a node's entries, after those of its existing log. */
@@ -314,7 +332,7 @@ final class SmallDrill {
     return Judge.judge(folder);
   }
 
-  private static String record() {
+  private static String record(KeyPair documents) {
     List<RingRecord.PartyEntry> parties = new ArrayList<>();
     List<RingRecord.AgentEntry> agents = new ArrayList<>();
     NODES.forEach(
@@ -325,7 +343,7 @@ final class SmallDrill {
       agents.add(agent(device + "-2", CARD, "swa", "main"));
     }
     List<Object> keys =
-        List.of(keyEntry("swa", ADMIN, 2, DEVICES), keyEntry("main", DOCUMENTS, 2, DEVICES));
+        List.of(keyEntry("swa", ADMIN, 2, DEVICES), keyEntry("main", documents, 2, DEVICES));
     return jws(Json.write(Map.of("v", 1, "parties", parties, "agents", agents, "keys", keys)));
   }
 
