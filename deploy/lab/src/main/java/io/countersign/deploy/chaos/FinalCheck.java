@@ -51,7 +51,7 @@ final class FinalCheck {
                 || state.equals(RequestView.EXPIRED)
                 || state.equals("unknown");
         if (settled || last || open.scenario() == ApprovalScenario.REFUSED && !state.isEmpty()) {
-          note(open.request().id().hex(), state);
+          history.add("state", Map.of("request", open.request().id().hex(), "state", state));
           each.remove();
         } else if (reminded.add(open)) {
           approvers.approveAgain(open);
@@ -62,22 +62,19 @@ final class FinalCheck {
     }
   }
 
-  private void note(String id, String state) throws IOException, InterruptedException {
-    if (state.equals(RequestView.SIGNED)) {
-      history.answered(id, ring.api().signature(id));
-    }
-    history.add("state", Map.of("request", id, "state", state));
-  }
-
   /**
-   * Returns the request's state, or an empty string if no coordinator answered. It records an open
-   * request's approvals when it first sees them, because a reminder would hide a lost one.
+   * Returns the request's state, or an empty string if no coordinator answered. It records a signed
+   * request's signature. It records an open request's approvals when it first sees them, because a
+   * reminder would hide a lost one.
    */
-  private String state(String id) throws InterruptedException {
+  private String state(String id) throws IOException, InterruptedException {
     try {
       RequestView view = ring.api().show(id, Duration.ZERO);
       if (!view.over() && seen.add(id)) {
         history.add("open", Map.of("request", id, "approved", view.people().approved()));
+      }
+      if (view.state().equals(RequestView.SIGNED)) {
+        history.answered(id, ring.api().signature(id));
       }
       return view.state();
     } catch (ApiException e) {
