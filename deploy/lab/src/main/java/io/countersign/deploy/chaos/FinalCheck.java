@@ -53,7 +53,7 @@ final class FinalCheck {
         if (settled || last || open.scenario() == ApprovalScenario.REFUSED && !state.isEmpty()) {
           history.add("state", Map.of("request", open.request().id().hex(), "state", state));
           each.remove();
-        } else if (reminded.add(open)) {
+        } else if (!state.isEmpty() && reminded.add(open)) {
           approvers.approveAgain(open);
         }
       }
