@@ -242,7 +242,7 @@ public final class CaDatabase {
   }
 
   /**
-   * Stores what a signature makes of an input, if that is a certificate or CRL. Idempotent.
+   * Joins an input with its signature, and stores the result if it is a certificate or CRL.
    *
    * <p>It replaces what the same request has stored before. A coordinator that stops before it has
    * journalled an Ed25519 signature gets another, and the requester receives only that one.
@@ -285,7 +285,8 @@ public final class CaDatabase {
     String name = Inventory.nameOf(serial);
     Optional<CaEntry> earlier = inventory.read(folder, name);
     if (earlier.isPresent() ? !input.isContentOf(earlier.get()) : isArchived(folder, name)) {
-      name += "x" + input.content().sha256().hex(); // Only a chain makes serials unique.
+      // A key without a chain may sign several certificates with one serial number.
+      name += "x" + input.content().sha256().hex();
       earlier = inventory.read(folder, name);
     }
     // Written again if it exists, because a failed write may have left it visible but not durable.
@@ -299,7 +300,7 @@ public final class CaDatabase {
     Optional<TbsCrl> next;
     try {
       next = input.completeCrl();
-      next.ifPresent(crl -> crl.forEachEntry(entry -> {}));
+      next.ifPresent(crl -> crl.forEachEntry(entry -> {})); // Throws if an entry is malformed.
     } catch (IllegalArgumentException notDer) {
       return;
     }
