@@ -106,7 +106,9 @@ final class DiskFaults {
     Path filler = directory.resolve("filler");
     String folder = filler.resolveSibling("").toString();
     String free = SystemCommand.run("df", "--output=avail", "-k", folder).replaceAll("\\D", "");
-    SystemCommand.run("fallocate", "-l", (Long.parseLong(free) - 64) + "K", filler.toString());
+    // It leaves a margin, because it fails if the node has written more than that meanwhile.
+    long kibibytes = Math.max(1, Long.parseLong(free) - 16 * 1024);
+    SystemCommand.run("fallocate", "-l", kibibytes + "K", filler.toString());
     // Fill the remainder with small writes until the disk is full.
     SystemCommand.run("sh", "-c", "cat /dev/zero >>\"$1\" || true", "fill", filler + ".rest");
     return () -> {
