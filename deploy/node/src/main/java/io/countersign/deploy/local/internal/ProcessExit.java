@@ -44,7 +44,10 @@ public final class ProcessExit {
     return process.isAlive() && !isZombie(process.pid());
   }
 
-  /** The first thread can be a zombie while others still hold the process's files and ports. */
+  /**
+   * Returns true if all threads have exited, but nobody has reaped the process. It counts them,
+   * because the first can be a zombie while others still hold the process's files and ports.
+   */
   private static boolean isZombie(long pid) {
     try {
       String status =
