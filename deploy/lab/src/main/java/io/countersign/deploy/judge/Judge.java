@@ -23,7 +23,7 @@ public final class Judge {
   public static final String HISTORY = "history.jsonl";
 
   private final Path folder;
-  private final String key;
+  private final History history;
   private final RecordChain ring;
   private final Logs logs;
   private final QuorumChecker quorums;
@@ -32,7 +32,7 @@ public final class Judge {
   private Judge(Path folder, History history, List<Finding> findings) throws IOException {
     this.folder = folder;
     this.findings = findings;
-    this.key = history.key;
+    this.history = history;
     this.ring = RecordChain.read(folder, findings);
     this.logs = Logs.read(folder.resolve("logs"), ring, findings);
     this.quorums =
@@ -87,7 +87,7 @@ public final class Judge {
   }
 
   private Path publicKey(String name) {
-    return folder.resolve(name.equals(key) ? "public.pem" : "public-" + name + ".pem");
+    return folder.resolve(name.equals(history.key) ? "public.pem" : "public-" + name + ".pem");
   }
 
   private void checkPublicKey(String name) throws IOException {
@@ -174,16 +174,17 @@ public final class Judge {
   }
 
   /**
-   * Returns true for an Ed25519 signature that no client received, if a later attempt was released.
-   * A coordinator logs a release before it journals it. If it stops in between, the request is
-   * signed again, and each Ed25519 attempt gives another signature.
+   * Returns true for an Ed25519 signature that no client received, if a fault interrupted the
+   * request and a later attempt was released. A coordinator logs a release before it journals it.
+   * If it stops in between, the request is signed again, and each Ed25519 attempt gives another
+   * signature.
    */
-  private static boolean isSuperseded(
-      RequestHistory asked, LogLine release, List<LogLine> releases) {
+  private boolean isSuperseded(RequestHistory asked, LogLine release, List<LogLine> releases) {
     long attempt = release.body().number("attempt");
     return asked.algorithm.equals("Ed25519")
         && !asked.answers.contains(release.body().text("signature"))
-        && releases.stream().anyMatch(other -> other.body().number("attempt") > attempt);
+        && releases.stream().anyMatch(other -> other.body().number("attempt") > attempt)
+        && Recoveries.wasInterrupted(history, asked);
   }
 
   /** Checks that each device voted for only one header in each attempt, despite any faults. */

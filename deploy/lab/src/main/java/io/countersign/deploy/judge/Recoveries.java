@@ -10,7 +10,8 @@ import java.util.regex.Pattern;
 
 /**
  * Checks in the history of a chaos drill that the ring recovered after its faults, and that an
- * injected fault explains each exit of a node's process.
+ * injected fault explains each exit of a node's process. It also tells which requests a fault
+ * interrupted.
  */
 final class Recoveries {
   private static final Pattern EXIT = Pattern.compile("(\\S+): ended with exit code (\\d+)");
@@ -62,6 +63,20 @@ final class Recoveries {
       }
     }
     return findings;
+  }
+
+  /**
+   * Returns true if a fault, its aftermath or the exit of a coordinator fell into the time in which
+   * a request was open. It uses the drill's clock, because a fault may shift a node's.
+   */
+  static boolean wasInterrupted(History history, RequestHistory asked) {
+    long end = asked.answered == 0 ? Long.MAX_VALUE : asked.answered;
+    return history.faults().stream()
+            .anyMatch(fault -> fault.begin() <= end && asked.at <= fault.end() + AFTERMATH_MILLIS)
+        || history.supervised.stream()
+            .filter(event -> asked.at <= event.at() && event.at() <= end)
+            .map(event -> EXIT.matcher(event.what()))
+            .anyMatch(exit -> exit.lookingAt() && history.coordinators.contains(exit.group(1)));
   }
 
   private static boolean isExplained(History history, String node, int code, long at) {

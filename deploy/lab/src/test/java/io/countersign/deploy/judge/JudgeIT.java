@@ -241,8 +241,37 @@ class JudgeIT {
   void acceptsAnEd25519ReleaseThatNobodyReceivedAndALaterAttemptReplaced() throws Exception {
     useEd25519();
     alsoReleased(0);
+    fault(4, 6);
 
     assertThat(found()).isEmpty();
+  }
+
+  /** A coordinator on a busy machine may lose its lease without an injected fault. */
+  @ParameterizedTest
+  @CsvSource({"coordinator, 4, false", "coordinator, 10, true", "amber, 4, true"})
+  void acceptsSuchAReleaseIfACoordinatorExitedWhileTheRequestWasOpen(
+      String node, int at, boolean isDuplicate) throws Exception {
+    useEd25519();
+    alsoReleased(0);
+    drill.history.get(0).put("coordinators", List.of("coordinator"));
+    drill.event(at, "supervised", Map.of("what", node + ": ended with exit code 76"));
+
+    assertThat(found().contains(Kind.DUPLICATE)).isEqualTo(isDuplicate);
+  }
+
+  /** The request is open from second 100 to second 110. */
+  @ParameterizedTest
+  @CsvSource({"1, 2", "200, 210"})
+  void findsSuchAReleaseIfNoFaultInterruptedTheRequest(int begin, int end) throws Exception {
+    useEd25519();
+    alsoReleased(0);
+    drill.history.get(1).put("t", 100_000);
+    drill.history.stream()
+        .filter(line -> "answered".equals(line.get("event")))
+        .forEach(line -> line.put("t", 110_000));
+    fault(begin, end);
+
+    assertThat(found()).containsExactly(Kind.DUPLICATE);
   }
 
   @ParameterizedTest
@@ -251,6 +280,7 @@ class JudgeIT {
       throws Exception {
     useEd25519();
     alsoReleased(attempt);
+    fault(4, 6);
 
     assertThat(found()).containsExactly(Kind.DUPLICATE);
   }
@@ -258,8 +288,16 @@ class JudgeIT {
   @Test
   void findsAnRsaReleaseThatALaterAttemptReplaced() throws Exception {
     alsoReleased(0);
+    fault(4, 6);
 
     assertThat(found()).containsExactly(Kind.DUPLICATE);
+  }
+
+  private void fault(int begin, int end) {
+    List<String> victims = List.of("coordinator");
+    drill.event(
+        begin, "fault", Map.of("number", 1, "kind", "kill", "victims", victims, "detail", ""));
+    drill.event(end, "over", Map.of("number", 1));
   }
 
   private void useEd25519() throws Exception {
