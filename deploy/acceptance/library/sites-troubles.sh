@@ -93,8 +93,11 @@ suffer_ransomware() {
   for site in fra ams; do destroy_site $site; done
   stage "two sites are destroyed, and the store has kept their files"
 }
+# If par's coordinator was serving, it restarts to stand by. Meanwhile it does not answer, and the plan has steps for its loss too.
+plan_spares_par() { plan_has 'backup restore ams ' && { ! jq -r '.plan[].shell' "$work/status.json" | has_line 'backup restore par' || ! sleep 2; }; }
 recover_from_ransomware() {
   await_plan 'backup restore ams '
+  until_true 120 plan_spares_par
   type_plan "$is_destroyed"
   await_plan 'node regroup'
   stage "both sites are restored, and their coordinators have no vote"
