@@ -174,17 +174,17 @@ public final class Judge {
   }
 
   /**
-   * Returns true for an Ed25519 signature that no client received, if a fault interrupted the
-   * request and a later attempt was released. A coordinator logs a release before it journals it.
-   * If it stops in between, the request is signed again, and each Ed25519 attempt gives another
-   * signature.
+   * Returns true for an Ed25519 signature that no client received, if a later attempt was released
+   * and a coordinator's fault or exit may have interrupted the request. A coordinator logs a
+   * release before it journals it. If it stops in between, the request is signed again, and each
+   * Ed25519 attempt gives another signature.
    */
   private boolean isSuperseded(RequestHistory asked, LogLine release, List<LogLine> releases) {
     long attempt = release.body().number("attempt");
     return asked.algorithm.equals("Ed25519")
         && !asked.answers.contains(release.body().text("signature"))
         && releases.stream().anyMatch(other -> other.body().number("attempt") > attempt)
-        && Recoveries.wasInterrupted(history, asked);
+        && Recoveries.mayHaveInterrupted(history, asked);
   }
 
   /** Checks that each device voted for only one header in each attempt, despite any faults. */

@@ -10,13 +10,13 @@ import java.util.regex.Pattern;
 
 /**
  * Checks in the history of a chaos drill that the ring recovered after its faults, and that an
- * injected fault explains each exit of a node's process. It also tells which requests a fault
- * interrupted.
+ * injected fault explains each exit of a node's process. It also tells which requests a
+ * coordinator's fault or exit may have interrupted.
  */
 final class Recoveries {
   private static final Pattern EXIT = Pattern.compile("(\\S+): ended with exit code (\\d+)");
 
-  /** How long after its end a fault still explains an exit. */
+  /** How long after its end a fault may still have effects, such as an exit. */
   private static final long AFTERMATH_MILLIS = 60_000;
 
   private static final int KILLED = 137;
@@ -66,17 +66,23 @@ final class Recoveries {
   }
 
   /**
-   * Returns true if a fault, its aftermath or the exit of a coordinator fell into the time in which
-   * a request was open. It uses the drill's clock, because a fault may shift a node's.
+   * Returns true if a coordinator had a fault or exited at about the time when a request was open.
+   * It uses the drill's clock, because a fault may shift a node's.
    */
-  static boolean wasInterrupted(History history, RequestHistory asked) {
-    long end = asked.answered == 0 ? Long.MAX_VALUE : asked.answered;
-    return history.faults().stream()
-            .anyMatch(fault -> fault.begin() <= end && asked.at <= fault.end() + AFTERMATH_MILLIS)
-        || history.supervised.stream()
-            .filter(event -> asked.at <= event.at() && event.at() <= end)
+  static boolean mayHaveInterrupted(History history, RequestHistory asked) {
+    long end = asked.answered == 0 ? history.healed : asked.answered;
+    boolean hadFault =
+        history.faults().stream()
+            .filter(fault -> fault.begin() <= end && asked.at <= fault.end() + AFTERMATH_MILLIS)
+            .flatMap(fault -> fault.victims().stream())
+            .anyMatch(history.coordinators::contains);
+    // A coordinator that has lost its lease may exit only after its successor has answered.
+    boolean exited =
+        history.supervised.stream()
+            .filter(event -> asked.at <= event.at() && event.at() <= end + AFTERMATH_MILLIS)
             .map(event -> EXIT.matcher(event.what()))
             .anyMatch(exit -> exit.lookingAt() && history.coordinators.contains(exit.group(1)));
+    return hadFault || exited;
   }
 
   private static boolean isExplained(History history, String node, int code, long at) {

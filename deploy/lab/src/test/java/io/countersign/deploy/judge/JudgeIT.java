@@ -237,41 +237,41 @@ class JudgeIT {
   }
 
   /** The coordinator logged the first signature, and stopped before it had journalled it. */
-  @Test
-  void acceptsAnEd25519ReleaseThatNobodyReceivedAndALaterAttemptReplaced() throws Exception {
+  @ParameterizedTest
+  @CsvSource({
+    "coordinator, 104, true",
+    "coordinator, 50, true",
+    "coordinator, 10, false",
+    "coordinator, 120, false",
+    "amber, 104, false"
+  })
+  void excusesAReplacedEd25519ReleaseOnlyIfACoordinatorHadAFaultAtThatTime(
+      String victim, int at, boolean isExcused) throws Exception {
     useEd25519();
     alsoReleased(0);
-    fault(4, 6);
+    openFrom100To110();
+    fault(victim, at);
 
-    assertThat(found()).isEmpty();
+    assertThat(found()).isEqualTo(isExcused ? List.of() : List.of(Kind.DUPLICATE));
   }
 
-  /** A coordinator on a busy machine may lose its lease without an injected fault. */
+  /** On a busy machine, a coordinator may lose its lease, and exit after its successor answered. */
   @ParameterizedTest
-  @CsvSource({"coordinator, 4, false", "coordinator, 10, true", "amber, 4, true"})
-  void acceptsSuchAReleaseIfACoordinatorExitedWhileTheRequestWasOpen(
-      String node, int at, boolean isDuplicate) throws Exception {
+  @CsvSource({
+    "coordinator, 104, true",
+    "coordinator, 120, true",
+    "coordinator, 90, false",
+    "coordinator, 200, false",
+    "amber, 104, false"
+  })
+  void excusesAReplacedEd25519ReleaseOnlyIfACoordinatorExitedAtThatTime(
+      String node, int at, boolean isExcused) throws Exception {
     useEd25519();
     alsoReleased(0);
-    drill.history.get(0).put("coordinators", List.of("coordinator"));
+    openFrom100To110();
     drill.event(at, "supervised", Map.of("what", node + ": ended with exit code 76"));
 
-    assertThat(found().contains(Kind.DUPLICATE)).isEqualTo(isDuplicate);
-  }
-
-  /** The request is open from second 100 to second 110. */
-  @ParameterizedTest
-  @CsvSource({"1, 2", "200, 210"})
-  void findsSuchAReleaseIfNoFaultInterruptedTheRequest(int begin, int end) throws Exception {
-    useEd25519();
-    alsoReleased(0);
-    drill.history.get(1).put("t", 100_000);
-    drill.history.stream()
-        .filter(line -> "answered".equals(line.get("event")))
-        .forEach(line -> line.put("t", 110_000));
-    fault(begin, end);
-
-    assertThat(found()).containsExactly(Kind.DUPLICATE);
+    assertThat(found().contains(Kind.DUPLICATE)).isEqualTo(!isExcused);
   }
 
   @ParameterizedTest
@@ -280,7 +280,7 @@ class JudgeIT {
       throws Exception {
     useEd25519();
     alsoReleased(attempt);
-    fault(4, 6);
+    fault("coordinator", 4);
 
     assertThat(found()).containsExactly(Kind.DUPLICATE);
   }
@@ -288,16 +288,29 @@ class JudgeIT {
   @Test
   void findsAnRsaReleaseThatALaterAttemptReplaced() throws Exception {
     alsoReleased(0);
-    fault(4, 6);
+    fault("coordinator", 4);
 
     assertThat(found()).containsExactly(Kind.DUPLICATE);
   }
 
-  private void fault(int begin, int end) {
-    List<String> victims = List.of("coordinator");
+  /** Records a fault that begins at this second and lasts two. */
+  private void fault(String victim, int at) {
+    drill.history.get(0).put("coordinators", List.of("coordinator"));
     drill.event(
-        begin, "fault", Map.of("number", 1, "kind", "kill", "victims", victims, "detail", ""));
-    drill.event(end, "over", Map.of("number", 1));
+        at, "fault", Map.of("number", 1, "kind", "kill", "victims", List.of(victim), "detail", ""));
+    drill.event(at + 2, "over", Map.of("number", 1));
+  }
+
+  /** Moves the request to second 100, and its answer to second 110. */
+  private void openFrom100To110() {
+    drill.history.get(0).put("coordinators", List.of("coordinator"));
+    for (Map<String, Object> line : drill.history) {
+      if ("asked".equals(line.get("event"))) {
+        line.put("t", 100_000);
+      } else if ("answered".equals(line.get("event"))) {
+        line.put("t", 110_000);
+      }
+    }
   }
 
   private void useEd25519() throws Exception {
