@@ -106,7 +106,7 @@ final class DiskFaults {
     Path filler = directory.resolve("filler");
     String folder = filler.resolveSibling("").toString();
     String free = SystemCommand.run("df", "--output=avail", "-k", folder).replaceAll("\\D", "");
-    // It leaves a margin, because it fails if the node has written more than that meanwhile.
+    // Leave 16 MiB free: fallocate fails if the node has used more than that since df ran.
     long kibibytes = Math.max(1, Long.parseLong(free) - 16 * 1024);
     SystemCommand.run("fallocate", "-l", kibibytes + "K", filler.toString());
     // Fill the remainder with small writes until the disk is full.
