@@ -93,8 +93,12 @@ suffer_ransomware() {
   for site in fra ams; do destroy_site $site; done
   stage "two sites are destroyed, and the store has kept their files"
 }
-# If par's coordinator was serving, it restarts to stand by. Meanwhile it does not answer, and the plan has steps for its loss too.
-plan_spares_par() { plan_has 'backup restore ams ' && { ! jq -r '.plan[].shell' "$work/status.json" | has_line 'backup restore par' || ! sleep 2; }; }
+# Succeeds if the plan restores ams, but not par. If par's coordinator was serving, it loses its lease and restarts.
+# Meanwhile it does not answer, so the plan has steps for a lost par too, which type_plan would type.
+plan_spares_par() {
+  plan_has 'backup restore ams ' || return 1
+  jq -e 'all(.plan[].shell; contains("backup restore par") | not)' "$work/status.json" || ! sleep 2
+}
 recover_from_ransomware() {
   await_plan 'backup restore ams '
   until_true 120 plan_spares_par
