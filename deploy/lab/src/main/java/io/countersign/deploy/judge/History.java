@@ -26,7 +26,7 @@ final class History {
   /** Agents whose cards approve automatically. */
   List<String> machines = List.of();
 
-  /** Empty in a history of release 0.4.0 or earlier. */
+  /** Empty in the test kit's history, and in one of release 0.4.0 or earlier. */
   List<String> coordinators = List.of();
 
   /** The parts that were missing, each time that it did not become whole. */

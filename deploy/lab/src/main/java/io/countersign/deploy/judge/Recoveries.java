@@ -70,6 +70,9 @@ final class Recoveries {
    * It uses the drill's clock, because a fault may shift a node's.
    */
   static boolean mayHaveInterrupted(History history, RequestHistory asked) {
+    if (history.coordinators.isEmpty()) {
+      return true; // Such a history, like the test kit's, cannot show a coordinator's fault.
+    }
     long end = asked.answered == 0 ? history.healed : asked.answered;
     boolean hadFault =
         history.faults().stream()

@@ -255,6 +255,15 @@ class JudgeIT {
     assertThat(found()).isEqualTo(isExcused ? List.of() : List.of(Kind.DUPLICATE));
   }
 
+  /** The test kit's history names neither coordinators nor faults. */
+  @Test
+  void excusesAReplacedEd25519ReleaseIfTheHistoryNamesNoCoordinator() throws Exception {
+    useEd25519();
+    alsoReleased(0);
+
+    assertThat(found()).isEmpty();
+  }
+
   /** On a busy machine, a coordinator may lose its lease, and exit after its successor answered. */
   @ParameterizedTest
   @CsvSource({
