@@ -264,7 +264,7 @@ class JudgeIT {
     assertThat(found()).isEmpty();
   }
 
-  /** On a busy machine, a coordinator may lose its lease, and exit after its successor answered. */
+  /** A coordinator may lose its lease without a fault, and exit after its successor answered. */
   @ParameterizedTest
   @CsvSource({
     "coordinator, 104, true",
