@@ -4,7 +4,7 @@
 # The ring is the recommended one, as 'up --formats openpgp --coordinators 3' makes it, with a process for each node.
 #   FILES   the numbers of files (default: "100 1000")
 #   BYTES   the size of each file (default: 20000)
-#   FORMS   'each' for a file of evidence for each signature, 'one' for one in all, with signed paths (default: "each one")
+#   FORMS   'each' for a file of evidence for each signature, 'one' for one in all (default: "each one")
 #   TYPE    of the keys: ed25519 (default) or rsa
 #   WARM    the number of files that warm the nodes up (default: 200)
 #   UNLOCK  'request' locks the keys
@@ -54,7 +54,7 @@ make_files() {
 # print_list FORM
 print_list() {
   echo 'from = dist'
-  [ "$1" = each ] || printf '%s = true\n' one-evidence-file signed-paths
+  [ "$1" = each ] || echo 'one-evidence-file = true'
   echo 'sign = [{ files = "**/*.jar", as = openpgp, key = packages }]'
 }
 

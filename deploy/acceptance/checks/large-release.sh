@@ -67,7 +67,6 @@ build() {
   cp -a dist rebuilt
   cat >signing.conf <<'END'
 from = dist
-signed-paths = true
 one-evidence-file = true
 except = [ "**/vendor.dll", "**/*.sha1" ]
 sign = [

@@ -11,7 +11,7 @@ approved member add-requester pipeline --key main --oidc-issuer "$issuer" --oidc
 
 mkdir dist
 for name in x86 arm; do echo "for $name" >dist/$name.tar; done
-echo 'from = dist, sign = [ { files = "*.tar", key = main } ]' >signing.conf
+echo 'from = dist, signed-paths = true, sign = [ { files = "*.tar", key = main } ]' >signing.conf
 says '[45]' 'is accepted' ci_job sign --list signing.conf --wait 0
 remember "batch=$(sed -n 's/^key main: request \([0-9a-f]*\) is accepted$/\1/p' said)"
 must at ada approve "$batch" --document "$PWD/dist" --yes

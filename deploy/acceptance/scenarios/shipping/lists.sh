@@ -4,7 +4,7 @@ mkdir -p dist/{x86,arm}
 for arch in x86 arm; do echo "for $arch" >dist/$arch/app.tar; done
 echo theirs >dist/arm/vendor.tar
 cat >signing.conf <<END
-from = dist, signed-paths = true, one-evidence-file = true, except = "**/vendor.tar", console = "https://console.example.org"
+from = dist, one-evidence-file = true, except = "**/vendor.tar", console = "https://console.example.org"
 sign = [
   { files = "**/*.tar", as = openpgp, key = release }
   { files = "**/*.tar", as = minisign, key = ed }
@@ -40,26 +40,23 @@ must at pia refuse "$(for_people)" --reason 'not this tag'
 for _ in pending lost; do RUN=72 says 3 'not this tag' "${sign[@]}" --force --wait 0; done
 finished key settings release --no-veto --yes
 
-# A detached signature of a program that the same list changes is a warning, and with signed paths a refusal.
+# A detached signature of a program that the same list changes is refused.
 install -D -t programs "$root/deploy/admin/src/test/resources/io/countersign/client/internal/formats/app.exe"
 cat >stale.conf <<END
 from = programs
 sign = [ { files = app.exe, as = authenticode, key = main, certificate = "$work/main.crt" }, { files = app.exe, key = main } ]
 END
-says 0 'warning: .*app.exe.sig will not fit' cs sign --list stale.conf --wait "$limit"
-says 0 'do NOT fit the signed copies' cs verify --list stale.conf
-echo 'signed-paths = true' >>stale.conf
 says 1 'nobody is asked: .*app.exe.sig will not fit' cs sign --list stale.conf --force --wait "$limit"
 
 # An input that differs from the approved one only where its format signs nothing is not accepted.
 sed -i 's/, { files = app.exe, key = main }//' stale.conf
 must cs sign --list stale.conf --force --wait "$limit"
-says 0 'does not cover .*app.exe.sig' cs verify --list stale.conf
+says 0 'does not cover' cs verify --list stale.conf
 cp signed/app.exe programs
 says 6 'app.exe lacks the SHA-256' cs verify --list stale.conf
 
 # The evidence binds a file to its directory.
-echo 'from = dist, signed-paths = true, sign = [ { files = "*/vendor.tar", key = main } ]' >moved.conf
+echo 'from = dist, sign = [ { files = "*/vendor.tar", key = main } ]' >moved.conf
 must cs sign --list moved.conf --wait "$limit"
 moved=$(cut -d' ' -f1 evidence/moved.conf.release)
 must cs request download "$moved" --evidence

@@ -23,6 +23,7 @@ import io.countersign.protocol.internal.policy.ReleasePart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
@@ -113,7 +114,9 @@ class Release060SamplesIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"finished.conf", "indexes.conf"})
-  void aFinishedListVerifies(String name) {
+  void aFinishedListVerifiesOnceItAdmitsThatItHasNoPaths(String name) throws IOException {
+    assertThat(inTeam("verify", "--list", samples.file(name))).isEqualTo(14);
+    Files.writeString(samples.file(name), "\nsigned-paths = false", StandardOpenOption.APPEND);
     assertThat(inTeam("verify", "--list", samples.file(name))).isZero();
   }
 

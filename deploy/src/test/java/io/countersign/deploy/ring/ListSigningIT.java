@@ -291,7 +291,6 @@ class ListSigningIT {
       respell(folder, random);
       ListVerification.Result found = verify(list("signing.conf", settings, rule));
       assertThat(found.failure()).isEmpty();
-      assertThat(found.uncovered()).isFalse();
     }
     write("dist/new.txt", "three");
     assertThatThrownBy(() -> sign(list("signing.conf", settings, rule)))
@@ -347,14 +346,19 @@ class ListSigningIT {
   }
 
   @Test
-  void verificationReportsFindingsAndDemandsSignedPaths() throws Exception {
+  void verificationReportsFindings() throws Exception {
     sign(list(RULES));
     write("dist/forgotten.zip", "three");
     assertThat(verify(list(RULES)).findings()).anyMatch(line -> line.contains("forgotten.zip"));
-    assertFails(
-        verify(list("signing.conf", "from = \"DIR/dist\", signed-paths = true", RULES)),
-        Kind.UNMET,
-        "without a path");
+  }
+
+  @Test
+  void nobodyIsAskedWithoutPaths() throws Exception {
+    ListedFiles files = list("signing.conf", "from = \"DIR/dist\", signed-paths = false", RULES);
+    POSTS.set(0);
+    assertThatThrownBy(() -> sign(files)).hasMessageContaining("'signed-paths = false' is only");
+    assertThat(POSTS).hasValue(0);
+    assertThat(folder.resolve("signing.conf.pending")).doesNotExist();
   }
 
   @Test

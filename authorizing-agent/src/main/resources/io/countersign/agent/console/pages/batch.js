@@ -148,7 +148,7 @@ export function batchList(id, batches, onShown) {
     compare,
     forget: () => record([], []),
     warnings: () => (ambiguous.length === 0 ? [] : [`no path is signed, so these files could be exchanged or repeated unnoticed: ${ambiguous.join(', ')}. ` +
-      'The requester can set signed-paths = true in a signing list']),
+      'The requester can sign paths with a signing list']),
     /** Returns how the approver examined one batch, as a level of core/seen.js. @param {number} at */
     seen: (at) => weakest(groups[at].map((row) => seenOf(row.entry, matches(row), row.shown))),
   };

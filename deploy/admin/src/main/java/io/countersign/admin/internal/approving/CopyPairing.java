@@ -46,8 +46,7 @@ final class CopyPairing {
 
   private static final int MAX_COPIES_TRIED = 20;
 
-  private static final String ADVICE =
-      ". The requester can set signed-paths = true in a signing list";
+  private static final String ADVICE = ". The requester can sign paths with a signing list";
 
   record Compared(Path copy, CopyComparison result) {
     boolean matches() {

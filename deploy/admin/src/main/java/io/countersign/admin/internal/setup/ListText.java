@@ -45,7 +45,6 @@ final class ListText {
     return """
     # What a release signs: see docs/reference/signing-list.md. Each pattern must match a file.
     from = dist
-    signed-paths = true
     one-evidence-file = true
     sign = [
     %s

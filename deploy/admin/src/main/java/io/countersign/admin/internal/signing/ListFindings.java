@@ -52,7 +52,7 @@ public final class ListFindings {
 
   /** Returns the rejections for which {@code verify --list} is sure to fail. */
   List<String> certainRejections() {
-    return stale(severity -> list.signedPaths() && severity == StaleFiles.Severity.LISTED);
+    return stale(severity -> severity == StaleFiles.Severity.LISTED);
   }
 
   /**
@@ -91,7 +91,6 @@ public final class ListFindings {
    */
   List<String> beforeSigning(boolean force) throws IOException {
     List<String> found = new ArrayList<>(rejections());
-    found.addAll(ambiguousNames());
     found.addAll(linkedFolders());
     // A job that only collects may lack the files that are left out.
     if (!Files.exists(list.pending())) {
@@ -219,24 +218,6 @@ public final class ListFindings {
                         part.equals(part.strip()) ? "correct or remove it" : "remove the space"))
         .map(text -> list.at(pattern.line(), text))
         .toList();
-  }
-
-  private List<String> ambiguousNames() {
-    List<Path> same =
-        grouped(
-                files.all().stream().map(ListedFiles.Item::input).distinct(),
-                input -> ReleasePaths.name(String.valueOf(input.getFileName())))
-            .values()
-            .stream()
-            .filter(paths -> paths.size() > 1)
-            .flatMap(List::stream)
-            .toList();
-    return list.signedPaths() || same.isEmpty()
-        ? List.of()
-        : List.of(
-            list.about(
-                "approvers cannot tell files of one name apart (%s): add signed-paths = true"
-                    .formatted(firstFew(same))));
   }
 
   /**

@@ -132,6 +132,14 @@ public final class ListSigning {
               parts.add(part(items, time -> jobs.prepare(items, time)));
             });
     ReleaseRequests release = open(parts, after, options, "batch");
+    if (!release.isResumed() && !files.list().signedPaths()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          files
+              .list()
+              .about(
+                  "nobody is asked: 'signed-paths = false' is only for a release that was asked for without paths: remove it"));
+    }
     jobs.requireWritable(release.isResumed());
     Deadline end = Deadline.after(wait);
     List<BatchState> batches;

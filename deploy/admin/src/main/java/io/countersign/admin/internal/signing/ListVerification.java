@@ -58,8 +58,6 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
    * @param batches the release's, in order; none after a failure
    * @param failure that of the first file, or else of the whole; empty if all is good
    * @param findings the printable lines of {@link ListFindings}, rejections first
-   * @param stale true if a signature, checksum or index does not fit a signed copy
-   * @param uncovered true if a signed file has bytes that nobody approved
    * @param evidence the directory from which the evidence was read
    */
   public record Result(
@@ -67,15 +65,13 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
       List<SignedRequest> batches,
       Optional<AdminException> failure,
       List<String> findings,
-      boolean stale,
-      boolean uncovered,
       Path evidence) {
     Result(
         List<Checked> files,
         List<SignedRequest> batches,
         Optional<AdminException> failure,
         Path evidence) {
-      this(files, batches, failure, List.of(), false, false, evidence);
+      this(files, batches, failure, List.of(), evidence);
     }
 
     /** Returns the release's id; empty after a failure. */
@@ -91,37 +87,20 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
     Result signed = signatures();
     ListFindings findings = new ListFindings(files);
     List<String> rejections = new ArrayList<>(findings.rejections());
-    boolean stale = !rejections.isEmpty();
-    List<String> unapproved = unapprovedChanges(signed.files());
-    rejections.addAll(unapproved);
-    // Further files among the results only get a warning, because a second round adds some.
-    boolean uncovered = !unapproved.isEmpty();
-    // A list without signed paths may be that of an earlier release, whose jobs must keep passing.
-    boolean strict = files.list().signedPaths();
-    List<String> lines =
-        Stream.concat(
-                rejections.stream().map(line -> strict ? line : ListFindings.WARNING + line),
-                findings.warnings().stream())
-            .toList();
-    if (signed.failure().isPresent() || rejections.isEmpty() || !strict) {
-      return new Result(
-          signed.files(),
-          signed.batches(),
-          signed.failure(),
-          lines,
-          stale,
-          uncovered,
-          signed.evidence());
+    rejections.addAll(unapprovedChanges(signed.files()));
+    List<String> lines = Stream.concat(rejections.stream(), findings.warnings().stream()).toList();
+    Optional<AdminException> failure = signed.failure();
+    if (failure.isEmpty() && !rejections.isEmpty()) {
+      failure =
+          Optional.of(
+              new VerificationException(
+                  Kind.ALTERED, "NOT ACCEPTED: " + String.join("; ", rejections)));
     }
-    AdminException rejected =
-        new VerificationException(Kind.ALTERED, "NOT ACCEPTED: " + String.join("; ", rejections));
     return new Result(
         signed.files(),
-        List.of(),
-        Optional.of(rejected),
+        failure.isEmpty() ? signed.batches() : List.of(),
+        failure,
         lines,
-        stale,
-        uncovered,
         signed.evidence());
   }
 
@@ -314,8 +293,7 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
   }
 
   /**
-   * Requires the file in the directory that was approved, if one was, even if the list does not
-   * demand signed paths.
+   * Requires the file in the directory that was approved. Only an earlier release may name none.
    */
   private void requireDirectory(ListedFiles.Item item, SigningRequest request) {
     Optional<String> signed =
@@ -324,7 +302,7 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
     require(
         signed.isPresent() || !files.list().signedPaths(),
         Kind.UNMET,
-        "the list has 'signed-paths', but this was approved without a path: sign the list again with --force");
+        "it was approved without a path: sign the list again with --force, or add 'signed-paths = false' to verify an earlier release");
     String found = SignedPath.composed(files.directory(item));
     require(
         signed.map(SignedPath::composed).orElse(found).equals(found),

@@ -12,6 +12,7 @@ import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.BatchItems;
 import io.countersign.client.internal.Deadline;
+import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.FormatOptions;
@@ -20,6 +21,7 @@ import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
@@ -83,9 +85,10 @@ final class ListedJobs {
           files
               .list()
               .about(
-                  "'signed-paths' needs requests that describe their files, which this ring does not take yet: upgrade and start all of its nodes, or remove the setting"));
+                  "a list needs requests that describe their files, which this ring does not take yet: upgrade and start all of its nodes"));
     }
     try {
+      requireCollectable(files.list());
       findings = new ListFindings(files);
       findings.beforeSigning(force).forEach(session.listener()::progress);
       findings.missedEmbedding(hasCodeSigningKey()).forEach(session.listener()::progress);
@@ -94,6 +97,22 @@ final class ListedJobs {
     }
     for (ListedFiles.Item item : files.all()) {
       at(item, () -> jobs.put(item, job(item, target(item, force, inputs))));
+    }
+  }
+
+  /** Names the ways to go on with a waiting release that was asked for without paths. */
+  private static void requireCollectable(SigningList list) throws IOException {
+    boolean withoutPaths =
+        PendingFile.read(list.pending().resolve("batch-1")).stream()
+            .flatMap(file -> file.items().stream())
+            .map(item -> item.toBeSigned().subject().map(FileSubject::parameters).orElse(Map.of()))
+            .anyMatch(stated -> !stated.containsKey(SignedPath.DIRECTORY));
+    if (withoutPaths && list.signedPaths()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          list.about(
+              "the waiting release was asked for without its files' paths: delete %s to ask again with them, or add 'signed-paths = false' to collect and verify it as it is"
+                  .formatted(list.pending())));
     }
   }
 

@@ -21,7 +21,8 @@ import java.util.stream.Stream;
  * @param to the directory of the results
  * @param consoles the addresses at which people approve
  * @param after the receipt of the previous round
- * @param signedPaths true if each request names its file's directory below {@code from}
+ * @param signedPaths false for an earlier release, whose requests name no file's directory below
+ *     {@code from}. Such a list asks for nothing new
  * @param oneEvidenceFile true if one file holds the evidence of the whole release
  * @param except the patterns of files that no rule takes, each with its line
  */

@@ -77,7 +77,7 @@ final class SigningListReader {
         evidence(root),
         values(root, "console").stream().map(this::console).toList(),
         path(root, "after").map(other -> receiptOf(other, root)),
-        flag(root, "signed-paths").isPresent(),
+        !root.containsKey("signed-paths") || flag(root, "signed-paths").isPresent(),
         flag(root, "one-evidence-file").isPresent(),
         patterns(root, "except"),
         rules);

@@ -131,6 +131,15 @@ class SigningListTest {
         .hasMessageContainingAll("signing.conf", "line 4", cause);
   }
 
+  @ParameterizedTest
+  @CsvSource({"'', true", "signed-paths = true, true", "signed-paths = false, false"})
+  void pathsAreSignedUnlessTheListIsOfAnEarlierRelease(String setting, boolean signed)
+      throws IOException {
+    String list = text("out", "{ files = app.tar, key = a }") + setting;
+    assertThat(SigningList.read(Files.writeString(folder.resolve("a.conf"), list)).signedPaths())
+        .isEqualTo(signed);
+  }
+
   @Test
   void aSecondRunDoesNotMatchThePendingRequests() throws IOException {
     create("../signing.conf.pending/1.pending", "orders.pending");
@@ -174,7 +183,6 @@ class SigningListTest {
           files = "{[a,b],c}.rpm"                      | line 3: 'c' in
           files = ["a.rpm", "*.tar"], except = app.tar | line 3: '*.tar' selects no file
           files = a.rpm, except = b.rpm                | line 3: 'b.rpm' selects no file
-          files = "**/a.rpm"                           | signed-paths = true
           """)
   void aLikelyMistakeGivesOneWarning(String settings, String words) throws IOException {
     assertThat(findings("{ key = a, " + settings + " }").beforeSigning(false))
@@ -187,8 +195,7 @@ class SigningListTest {
   @Test
   void unsignedFilesAreCounted() throws IOException {
     assertThat(
-            findings(
-                    "{ files = \"**/*.rpm\", key = a } ], signed-paths = true, except = [ x/y/b.rpm")
+            findings("{ files = \"**/*.rpm\", key = a } ], except = [ x/y/b.rpm")
                 .beforeSigning(false))
         .satisfiesExactly(
             line -> assertThat(line).contains("no rule takes 2 files", ".hidden.rpm", "app.tar"),
@@ -312,12 +319,10 @@ class SigningListTest {
 
   @Test
   void onlyAStaleFileOfTheListItselfIsSureToBeRejected() throws Exception {
-    String paths = "], signed-paths = true, console = [";
     Files.writeString(folder.resolve("dist/a.rpm.sha1"), hex("SHA-1", "a.rpm"));
     String signed = COPY + "{ files = a.rpm.sha1, key = a }";
-    assertThat(findings(signed + paths).certainRejections()).hasSize(1);
-    assertThat(findings(signed).certainRejections()).isEmpty();
-    assertThat(findings(COPY + paths).certainRejections()).isEmpty();
+    assertThat(findings(signed).certainRejections()).hasSize(1);
+    assertThat(findings(COPY).certainRejections()).isEmpty();
   }
 
   @Test

@@ -117,23 +117,13 @@ final class ListReport {
     List<Verdict> verdicts = found.files().stream().map(ListReport::verdict).toList();
     long bad = verdicts.stream().filter(one -> one.exit() != 0).count();
     int exit = exit(found.failure());
-    String caveat =
-        found.stale()
-            ? " for its input, but some files do NOT fit the signed copies: see the warnings"
-            : found.uncovered()
-                ? ", but it does NOT cover all that is there: see the warnings"
-                : "";
     String detail =
         bad > 0
             ? "NOT ACCEPTED: " + bad + " of " + verdicts.size() + " signatures failed"
             : found
                 .failure()
                 .map(FailureHandler::sentence)
-                .orElse(
-                    "release "
-                        + found.release()
-                        + " is whole, and every signature is good"
-                        + caveat);
+                .orElse("release " + found.release() + " is whole, and every signature is good");
     found.findings().stream().filter(line -> !detail.contains(line)).forEach(Console::say);
     if (json) {
       Map<String, Object> result = new LinkedHashMap<>();
