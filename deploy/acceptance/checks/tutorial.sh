@@ -38,7 +38,7 @@ for name in ada bo; do cp pin $name.pin; done
 must test_program agent.internal.CheapCards ada bo
 start_command_server
 [ "$(id -u)" -ne 0 ] || mkdir -p /run/sshd
-follow guides/add-and-remove-a-person.md "$CS"
+follow administer/people.md "$CS"
 follow guides/ssh-certificates.md "$CS"
 follow guides/root-ca-and-acme.md "$CS"
 follow guides/sign-packages.md "$CS"

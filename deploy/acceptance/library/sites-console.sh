@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # sites.sh sets the variables.
-# console_at_sites follows approve-in-a-browser.md on the ring of plain-ring.md. The key of add-a-key.md stands for packages there.
+# console_at_sites follows approve/console.md on the ring of plain-ring.md. The key of administer/keys.md stands for packages there.
 # Needs Node, and chromium or $CHROMIUM.
 
 # The browser uses the network of Dee's host.
@@ -35,7 +35,7 @@ enrol_at() {
 consoles_are_up() { status | jq -e '[.parties[] | select(.role == "account").state] == ["up", "up", "up"]' || ! sleep 3; }
 
 console_at_sites() {
-  local guide=$guides/approve-in-a-browser.md site count person
+  local guide=$root/deploy/docs/approve/console.md site count person
   local -A people=([fra]=uma [ams]=vic [par]=wen)
   page_turn <(sed 's,--key packages,--key release,; s,to-commit/keys/packages.asc,release.pem,' "$guide")
   for site in fra ams par; do begin "invite ${people[$site]}" $site; done

@@ -104,7 +104,7 @@ back_up_and_restore() {
 
 is_down() { [ "$(status | jq -r --arg name "$1" '.devices[] | select(.name == $name).state')" = down ] || ! sleep 3; }
 replace_a_device() {
-  page_turn "$guides/replace-a-device.md"
+  page_turn "$root/deploy/docs/administer/devices.md"
   if is_full; then
     ask across-a-loss
     time_loss par host_destroy par

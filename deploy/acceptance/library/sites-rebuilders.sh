@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
-# Follows sign-what-was-rebuilt.md. Needs sites-start.sh, sites-acme.sh, and the key of add-a-key.md.
+# Follows sign-what-was-rebuilt.md. Needs sites-start.sh, sites-acme.sh, and the key of administer/keys.md.
 
 rebuilders_at_sites() {
   local host

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2034,SC2154 # The variables are those of sites.sh.
-# Follows add-a-key.md on the ring of plain-ring.md, while it has the sites fra, ams and par.
+# Follows administer/keys.md on the ring of plain-ring.md, while it has the sites fra, ams and par.
 
 # join_sites TEXT: the sites join the ceremony that this running command of Ada's has opened.
 join_sites() {
@@ -13,7 +13,7 @@ add_a_key() {
   sign_with_further_key further
 }
 make_further_key() {
-  page_turn "$guides/add-a-key.md"
+  page_turn "$root/deploy/docs/administer/keys.md"
   [ $(($(count_until '--wait 5m') - $(places_of approve | wc -w))) -le 5 ] || fail "a further key takes more than 5 commands"
   begin 'key add' ada
   join_sites 'key add'

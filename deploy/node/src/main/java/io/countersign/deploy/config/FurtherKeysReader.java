@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /**
  * Reads the file that describes keys to add to a ring. It has {@code version}, {@code ring}, {@code
  * lead} and {@code keys} as in a ring file; everything else comes from the configuration record.
- * See {@code docs/administer/administration.md}.
+ * See {@code docs/administer/keys.md}.
  */
 public final class FurtherKeysReader {
   /** Validity of the ceremony's plan. The keys last as long as the ring. */

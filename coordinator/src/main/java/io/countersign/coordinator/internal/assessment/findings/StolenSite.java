@@ -159,8 +159,7 @@ public record StolenSite(Ring ring, String site) {
     steps.addAll(rebuilding);
     if (rebuilding.isEmpty()) {
       steps.add(
-          Step.byHand(
-              "replace the site with --revoke-now, as docs/guides/replace-a-device.md says"));
+          Step.byHand("replace the site with --revoke-now, as docs/administer/devices.md says"));
     }
     return steps;
   }

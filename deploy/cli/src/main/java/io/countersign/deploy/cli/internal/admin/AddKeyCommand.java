@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
       "Add keys to a running ring, or replace its admin key.",
       "The devices receive their shares in a ceremony while they run. The admin key (swa)"
           + " then signs a configuration record that lists the new keys. See"
-          + " docs/administer/administration.md.",
+          + " docs/administer/keys.md.",
       "For devices on other machines, it prints the command that each host runs, and waits for them.",
       "Example: countersign key add release --type ed25519",
       "Example: countersign key add keys.conf",
@@ -171,7 +171,7 @@ final class AddKeyCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL,
           "--type and --purpose make no admin key, and take no --output: describe such keys in a file, see"
-              + " docs/administer/administration.md");
+              + " docs/administer/keys.md");
     }
     try (RingUpdater updater = admin.open(options)) {
       // Unfit limits are refused before any share is dealt.
