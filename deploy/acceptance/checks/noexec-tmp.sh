@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # With a read-only home and a noexec temporary folder, as on a hardened host, a device still gets the native engine.
+# Where it cannot, only the demo takes another engine unasked.
 # shellcheck disable=SC2154 # disk.sh sources lib.sh, which sets the variables.
 # shellcheck source=deploy/acceptance/guards/disk.sh
 . "$(dirname "$0")/../guards/disk.sh"
@@ -27,8 +28,23 @@ starts_with openssl
 say "the device has the engine openssl"
 
 JAVA_TOOL_OPTIONS="$JAVA_TOOL_OPTIONS -Djna.tmpdir=$work/noexec"
-starts_with conscrypt
-grep -q 'WARN.*noexec' "$work/amber.log" || fail "the fallback is no warning with its cause: $(cat "$work/amber.log")"
+conf=$nodes/amber/node.conf
+expect 5 "$countersign" node software --conf "$conf" >"$work/check" 2>&1
+grep -q 'amber would not start on this build.*noexec' "$work/check" || fail "the package's check does not name the device: $(cat "$work/check")"
+expect 64 timeout 120 "$countersign" node run --conf "$conf" >"$work/amber.log" 2>&1
+grep -q 'noexec.*device.engine = conscrypt' "$work/amber.log" || fail "the refusal lacks its cause or remedy: $(cat "$work/amber.log")"
 "$countersign" doctor >"$work/doctor" 2>&1 || true
-grep -q 'noexec' "$work/doctor" || fail "doctor does not name the cause: $(cat "$work/doctor")"
-say "where JNA cannot load, the device warns and doctor names the cause"
+grep -q 'amber would not start' "$work/doctor" || fail "doctor does not name the device: $(cat "$work/doctor")"
+say "where JNA cannot load, the device does not start, and the package's check and doctor name the cause"
+
+sed -i 's/engine = auto/engine = conscrypt/' "$conf"
+starts_with conscrypt
+say "an engine that leaks timing runs once it is named"
+
+cd "$work" || exit
+echo text >document
+expect 1 "$countersign" ring create --ring other --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 >"$work/create" 2>&1
+grep -q 'COUNTERSIGN_ENGINE=conscrypt' "$work/create" || fail "the ceremony does not name the remedy: $(cat "$work/create")"
+mkdir "$work/tmp"
+JAVA_TOOL_OPTIONS="$JAVA_TOOL_OPTIONS -Djava.io.tmpdir=$work/tmp" expect 0 "$countersign" demo document --devices 3 --threshold 2 --bits 2048 >"$work/demo" 2>&1
+say "a ceremony refuses that engine too, but the demo runs"

@@ -18,7 +18,7 @@ if [ -n "$(apt-cache madison libssl3t64 2>/dev/null)" ]; then ssl=libssl3t64; el
 packages="$packages libsodium23 $ssl $(apt-cache depends --important "$ssl" | sed -n 's/^ *\(Pre\)\?Depends: \([a-z0-9]\)/\2/p')"
 (cd "$work/packages" && apt-get download $(printf '%s\n' $packages | sort -u) >/dev/null)
 for package in "$work"/packages/*.deb; do dpkg-deb -x "$package" "$root"; done
-# Without libcrypto a device would fall back to an engine that cannot wipe its shares. The image's loader must find all of it in the image.
+# Without libcrypto a device would not start. The image's loader must find all of it in the image.
 libcrypto=$(find "$root" -name libcrypto.so.3 -print -quit)
 loader=$(find "$root" -type f -name 'ld*.so.[0-9]' -print -quit)
 if ! needed=$("$loader" --library-path "$(dirname "$libcrypto"):$(dirname "$loader")" --list "$libcrypto" 2>&1) ||

@@ -68,6 +68,18 @@ class PackagedLauncherIT {
   }
 
   @Test
+  void aBuildThatWasUnpackedForARingChecksItsNodes(@TempDir Path ring) throws Exception {
+    assertThat(run("C", "--prepare")).doesNotContain("StartCheck");
+    Path first = home;
+    home = Files.move(first, Files.createDirectory(ring.resolve("software")).resolve("abc"));
+    Files.createDirectory(first);
+    Path node = Files.createDirectories(ring.resolve("nodes/amber"));
+    Path conf = Files.createFile(node.resolve("node.conf"));
+
+    assertThat(run("C", "--prepare")).endsWith(".StartCheck " + conf.toRealPath() + "\n");
+  }
+
+  @Test
   void classDataOfAnotherFolderIsRenewed(@TempDir Path other) throws Exception {
     run("C", "--prepare");
     Path first = home;

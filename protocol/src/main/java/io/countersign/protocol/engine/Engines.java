@@ -4,11 +4,7 @@ import io.countersign.protocol.thresholdrsa.SecretArithmetic;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Selects an engine for secret arithmetic, in the order {@code openssl}, {@code conscrypt}, {@code
- * java}. Each is self-tested on first use. One that fails is skipped, and {@link #report()} says
- * why.
- */
+/** The engines for secret arithmetic, best first. Each is self-tested on first use. */
 public final class Engines {
   private static final List<EngineSlot> SLOTS =
       List.of(
@@ -18,7 +14,7 @@ public final class Engines {
 
   private Engines() {}
 
-  /** Returns the first usable engine, with {@code java} as the last resort. */
+  /** Returns the first usable engine. Its timing may leak, so a device calls {@link #named}. */
   public static SecretArithmetic best() {
     return SLOTS.stream()
         .flatMap(slot -> slot.engine().stream())
@@ -28,12 +24,13 @@ public final class Engines {
   }
 
   /**
-   * Returns the engine with this name.
+   * Returns the engine that a setting names. {@code auto} is the constant-time one, or none.
    *
    * @throws IllegalArgumentException if there is none
    * @throws IllegalStateException with the reason, if it is not usable on this host
    */
-  public static SecretArithmetic named(String name) {
+  public static SecretArithmetic named(String setting) {
+    String name = setting.equals("auto") ? OpensslEngine.NAME : setting;
     EngineSlot slot =
         SLOTS.stream()
             .filter(candidate -> candidate.name().equals(name))

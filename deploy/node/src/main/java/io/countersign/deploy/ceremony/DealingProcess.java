@@ -1,6 +1,7 @@
 package io.countersign.deploy.ceremony;
 
 import io.countersign.deploy.local.JavaCommand;
+import io.countersign.deploy.local.internal.CeremonyEngine;
 import io.countersign.device.ceremony.SeatInput;
 import io.countersign.device.ceremony.SeatTask;
 import io.countersign.device.ceremony.SeatWorker;
@@ -9,7 +10,6 @@ import io.countersign.protocol.ceremony.CeremonyMessage;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Kind;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.internal.SecretProcess;
 import io.countersign.protocol.evidence.Json;
 import java.io.IOException;
@@ -124,7 +124,7 @@ public final class DealingProcess implements Dealing {
         new SeatWorker(
             plan,
             folder.places(plan, lead),
-            Engines.best(),
+            CeremonyEngine.require(),
             new SecureRandom(),
             new PrimeSearch(say));
     Board board = Board.of(plan, Json.read("ceremony:dealing", task, Task.class).texts());

@@ -4,14 +4,15 @@ import io.countersign.deploy.ceremony.internal.CeremonySoftware;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.ProcessLock;
+import io.countersign.deploy.local.internal.CeremonyEngine;
 import io.countersign.device.ceremony.SeatInput;
 import io.countersign.device.ceremony.SeatWorker;
 import io.countersign.protocol.ceremony.Board;
 import io.countersign.protocol.ceremony.CeremonyException;
 import io.countersign.protocol.ceremony.Fault;
 import io.countersign.protocol.ceremony.Plan;
-import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.engine.ScryptCost;
+import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.security.SecureRandom;
@@ -133,6 +134,9 @@ public final class SeatProcess implements AutoCloseable {
    */
   public Optional<Fault> run(List<Plan.Seat> taken, Endpoint table)
       throws IOException, InterruptedException {
+    if (taken.stream().anyMatch(seat -> seat.kind() == Role.DEVICE)) {
+      var unused = CeremonyEngine.require(); // Before any key is made.
+    }
     try {
       return take(taken, table);
     } finally {
@@ -264,7 +268,9 @@ public final class SeatProcess implements AutoCloseable {
     SeatWorker.Places places = folder.places(plan, device);
     return workers.computeIfAbsent(
         device,
-        name -> new SeatWorker(plan, places, Engines.best(), random, new PrimeSearch(say), cost));
+        name ->
+            new SeatWorker(
+                plan, places, CeremonyEngine.require(), random, new PrimeSearch(say), cost));
   }
 
   void say(String line) {

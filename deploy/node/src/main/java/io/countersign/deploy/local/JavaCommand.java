@@ -2,6 +2,7 @@ package io.countersign.deploy.local;
 
 import io.countersign.deploy.cluster.internal.QuietStart;
 import io.countersign.deploy.local.internal.BuildChoice;
+import io.countersign.deploy.local.internal.CeremonyEngine;
 import io.countersign.deploy.local.internal.LabJar;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Role;
@@ -44,6 +45,10 @@ public final class JavaCommand implements NodeCommand {
   static final String MAIN = "io.countersign.deploy.Main";
 
   private static final String ANY_ENGINE = "auto";
+
+  /** The system properties that decide which engine a process has. */
+  private static final List<String> ENGINE_PROPERTIES =
+      List.of(CeremonyEngine.PROPERTY, "countersign.libcrypto", "jna.tmpdir");
 
   private final boolean endWithParent;
   private final Surroundings surroundings;
@@ -221,6 +226,9 @@ public final class JavaCommand implements NodeCommand {
       command.add("-Xlog:cds+dynamic=off");
       command.add("-D" + ARCHIVE_PROPERTY + "=" + archive);
     }
+    ENGINE_PROPERTIES.stream()
+        .filter(name -> System.getProperty(name) != null)
+        .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
     command.add("-cp");
     command.add(classPath);
     return command;

@@ -86,7 +86,7 @@ final class DevicePart implements NodePart {
       LOG.atLevel(report.usable() ? Level.INFO : Level.WARN).log("{}", report);
     }
     if (!engine.eraseGuarantee()) {
-      LOG.warn("engine {} leaves copies of shares in memory: no erase guarantee", engine.name());
+      LOG.warn("engine {} is not constant time, and has no erase guarantee", engine.name());
     }
     DeviceShares shares =
         new DeviceShares(
@@ -137,14 +137,13 @@ final class DevicePart implements NodePart {
   }
 
   static SecretArithmetic engine(String name) {
-    if (name.equals("auto")) {
-      return Engines.best();
-    }
     try {
       return Engines.named(name);
     } catch (IllegalStateException e) {
-      throw new NodeStopException(
-          NodeExit.CONFIG, e.getMessage() + ": fix that, or set device.engine = auto", e);
+      SecretArithmetic best = Engines.best();
+      String risk = best.constantTime() ? "" : " to accept that timing can leak the shares";
+      String remedy = ". Fix that, or set device.engine = " + best.name() + " in node.conf" + risk;
+      throw new NodeStopException(NodeExit.CONFIG, e.getMessage() + remedy, e);
     }
   }
 

@@ -50,9 +50,7 @@ final class MachineCheck {
         FIRST_ENGINE
             + " is not usable ("
             + first.reason()
-            + "): devices use "
-            + Engines.best().name()
-            + ", which leaves copies of shares in memory");
+            + "): a device starts only if its node.conf names another engine, whose timing can leak the shares");
   }
 
   private static Diagnosis disk(Path folder) {

@@ -17,6 +17,7 @@ import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.internal.ErasingNotice;
 import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.membership.internal.OwnHost;
+import io.countersign.deploy.node.StartCheck;
 import io.countersign.deploy.node.internal.rebuilder.RebuilderFile;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.deploy.tls.TlsIdentity;
@@ -87,7 +88,11 @@ final class NodeCheck {
   private Optional<NodeConfig> configuration() {
     try {
       NodeConfig config = NodeConfigReader.read(folder.config());
-      parts.add(Diagnoses.good("configuration", config.role().label() + " " + config.node()));
+      parts.add(
+          StartCheck.objection(folder.config())
+              .map(objection -> Diagnoses.wrong("configuration", objection))
+              .orElse(
+                  Diagnoses.good("configuration", config.role().label() + " " + config.node())));
       return Optional.of(config);
     } catch (ConfigException e) {
       problems("configuration", e);

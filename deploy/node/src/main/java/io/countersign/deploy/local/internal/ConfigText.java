@@ -40,11 +40,11 @@ public final class ConfigText {
         device {
           shares = shares
           passphrase-file = keys/shares.passphrase
-          # auto, openssl, conscrypt or java
-          engine = auto
+          # auto means openssl. The timing of conscrypt and java can leak the shares.
+          engine = %s
         %s%s}
         """
-            .formatted(split ? SPLIT : "", guard);
+            .formatted(CeremonyEngine.setting(), split ? SPLIT : "", guard);
   }
 
   /**

@@ -28,7 +28,7 @@ final class LiveSettings {
     this.confirmWithin = confirmWithin(part);
   }
 
-  private static Duration confirmWithin(NodeConfig.ServicePart part) {
+  static Duration confirmWithin(NodeConfig.ServicePart part) {
     return part.block("policy", (policy, problems) -> RecordAge.limit(policy));
   }
 

@@ -94,6 +94,14 @@ public final class ServiceNode implements AutoCloseable {
     logonConfig = part.block("logon", LogonConfig::read);
   }
 
+  /** Reads the same settings as the constructor, for a node that is not started. */
+  public static void checkSettings(NodeConfig.ServicePart part) {
+    var unusedLimit = LiveSettings.confirmWithin(part);
+    var unusedKeys = part.block("keys", KeySettings::read);
+    var unusedAudit = part.block("audit", AuditSettings::read);
+    var unusedLogon = part.block("logon", LogonConfig::read);
+  }
+
   /** Starts the server through which callers and operators reach a service. */
   public interface Front {
     /** Returns the certificate in use, once it listens. */

@@ -34,6 +34,11 @@ public final class ServiceMain implements ServiceRole {
   private static final Logger LOG = LoggerFactory.getLogger(ServiceMain.class);
 
   @Override
+  public void checkSettings(NodeConfig.ServicePart part) {
+    ServiceNode.checkSettings(part);
+  }
+
+  @Override
   public void run(
       Path conf, NodeConfig config, NodeConfig.ServicePart part, NodeKeys keys, Clock clock)
       throws IOException {

@@ -8,6 +8,7 @@ import io.countersign.client.internal.DocumentDigests;
 import io.countersign.deploy.local.PrivateFiles;
 import io.countersign.deploy.local.internal.BuildChoice;
 import io.countersign.deploy.local.internal.PipedProcess;
+import io.countersign.deploy.node.StartCheck;
 import io.countersign.protocol.evidence.Software;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,6 +20,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.apache.commons.io.IOUtils;
 
@@ -70,11 +72,29 @@ record BuildStore(Path path) {
     }
   }
 
-  /** Has a build write its class data, unless it has done so. Nodes also start without it. */
-  void prepare(String hash, Listener listener) throws IOException, InterruptedException {
+  /**
+   * Has a build write its class data, unless it has done so, and run its {@link StartCheck}. Nodes
+   * also start without class data, and a build before 0.9.0 has no such check.
+   *
+   * @throws AdminException if one of these nodes would not start on the build
+   */
+  void prepare(String hash, List<String> nodes, Listener listener)
+      throws IOException, InterruptedException {
     List<String> command = List.of(directory(hash).resolve(LAUNCHER).toString(), "--prepare");
-    PipedProcess.run(
-        command, InputStream.nullInputStream(), listener::progress, listener::progress);
+    List<String> said = new CopyOnWriteArrayList<>();
+    PipedProcess.run(command, InputStream.nullInputStream(), said::add, listener::progress);
+    List<String> objections =
+        nodes.stream()
+            .flatMap(
+                node ->
+                    said.stream()
+                        .filter(line -> line.startsWith(node + StartCheck.WOULD_NOT_START)))
+            .toList();
+    if (!objections.isEmpty()) {
+      throw new AdminException(
+          Reason.CANNOT_SUCCEED,
+          String.join("\n", objections) + "\nNo node was restarted. Run this again afterwards");
+    }
   }
 
   /** Deletes every build but these. */

@@ -168,6 +168,7 @@ public final class MachineUpdate {
     }
     unpack(store, build);
     List<String> own = nodes.stream().map(SupervisedNode::name).toList();
+    store.prepare(build.hash(), own, listener);
     Rollout rollout = new Rollout(live, ticker, own, limits, build.hash(), directory, listener);
     for (SupervisedNode node : restarts) {
       rollout.move(node);
@@ -232,7 +233,6 @@ public final class MachineUpdate {
       listener.progress(
           "unpacked version " + build.version() + " in " + store.directory(build.hash()));
     }
-    store.prepare(build.hash(), listener);
   }
 
   /** Returns what the restarts cost, and refuses those that no wait could make safe. */

@@ -3,6 +3,7 @@ package io.countersign.admin.internal.hosts.update;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.local.internal.BuildChoice;
+import io.countersign.deploy.node.StartCheck;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import java.io.IOException;
@@ -18,10 +19,10 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Checks, before a host's nodes restart on a build of Countersign, that the ring approves that
- * build and that enough devices and coordinators keep running to sign. It needs no API credentials:
- * it reads the nodes' records and probes the other nodes' ports. So it cannot tell whether devices
- * are armed or unlocked.
+ * Checks, before a host's nodes restart on a build of Countersign, that they would start, that the
+ * ring approves that build and that enough devices and coordinators keep running to sign. It needs
+ * no API credentials: it reads the nodes' records and probes the other nodes' ports. So it cannot
+ * tell whether devices are armed or unlocked.
  */
 public final class RestartCheck {
   private static final int CONNECT_MILLIS = 3000;
@@ -30,11 +31,15 @@ public final class RestartCheck {
 
   /** Returns each reason with its next step, for the nodes of these {@code node.conf} files. */
   public static List<String> objections(List<Path> confs, String hash) throws IOException {
+    Set<String> found = new LinkedHashSet<>();
+    confs.forEach(conf -> StartCheck.objection(conf).ifPresent(found::add));
+    if (!found.isEmpty()) {
+      return List.copyOf(found); // The other checks need every configuration.
+    }
     Set<String> restarting = new HashSet<>();
     for (Path conf : confs) {
       restarting.add(NodeConfigReader.read(conf).node());
     }
-    Set<String> found = new LinkedHashSet<>();
     for (Path conf : confs) {
       Ring ring = new BuildChoice(conf).ring();
       String node = NodeConfigReader.read(conf).node();

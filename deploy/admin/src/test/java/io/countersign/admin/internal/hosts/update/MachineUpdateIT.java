@@ -176,6 +176,24 @@ class MachineUpdateIT {
   }
 
   @Test
+  void nothingStopsIfANodeWouldNotStartOnTheBuild() throws Exception {
+    FakeNode device = machine.add("device-1");
+    FakeNode stopped = machine.add("agents-1");
+    stopped.end();
+    Path launcher = machine.store.directory(FakeMachine.HASH).resolve("bin/countersign");
+    String says = "#!/bin/sh\necho '%s would not start on this build: a reason'\n";
+    Files.writeString(launcher, says.formatted("agents-1"));
+
+    assertThatThrownBy(machine::update)
+        .hasMessageStartingWith("agents-1 would not start on this build: a reason");
+    assertThat(device.stops).isEmpty();
+    machine.assertOnFormerBuild(stopped);
+
+    Files.writeString(launcher, says.formatted("stranger"));
+    assertThat(machine.update()).containsEntry("device-1", "restarted");
+  }
+
+  @Test
   void nothingStopsWithoutConsent() throws Exception {
     FakeNode device = machine.add("device-1");
     Listener declining =

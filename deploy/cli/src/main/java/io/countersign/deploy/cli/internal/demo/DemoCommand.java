@@ -16,6 +16,7 @@ import io.countersign.deploy.local.LocalPlan;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.local.RingPlan;
 import io.countersign.deploy.local.Supervisor;
+import io.countersign.deploy.local.internal.CeremonyEngine;
 import io.countersign.deploy.local.internal.SharedProcess;
 import io.countersign.protocol.engine.FastPrimitives;
 import io.countersign.protocol.evidence.internal.key.KeyType;
@@ -75,6 +76,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     FastPrimitives.install();
+    CeremonyEngine.acceptAny();
     DemoFiles files = DemoFiles.of(file, KeyType.parse(type), force);
     if (files.type().needsSodium() && !Sodium.isUsable()) {
       throw new CommandFailure(ExitCode.LOCAL, Sodium.MISSING);

@@ -125,7 +125,7 @@ public final class NodeCommands {
               names = "--conf",
               paramLabel = "FILE",
               description =
-                  "Exit with 5 if the ring has not approved this build, or too few devices listen to restart this node. Repeatable.")
+                  "Exit with 5 if this node would not start on this build, the ring has not approved the build, or too few devices listen to restart the node. Repeatable.")
           @Nullable List<Path> confs)
       throws IOException {
     String hash = SoftwareHash.ofThisProcess().hex();

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
           + " spare it. A node that does not come up returns to its former build. After an"
           + " interruption, run the command again.",
       "Exit codes: 0 updated; 1 local error; 2 download failed, or a node did not come up; 5 the"
-          + " ring cannot spare a node; 6 not the tarball that the record names."
+          + " ring cannot spare a node, or one would not start on the new build; 6 not the tarball that the record names."
     },
     mixinStandardHelpOptions = true)
 public final class UpdateCommand implements Callable<Integer> {

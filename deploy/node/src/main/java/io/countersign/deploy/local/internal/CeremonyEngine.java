@@ -1,0 +1,50 @@
+package io.countersign.deploy.local.internal;
+
+import io.countersign.deploy.config.ConfigException;
+import io.countersign.protocol.engine.Engines;
+import io.countersign.protocol.thresholdrsa.SecretArithmetic;
+
+/**
+ * The engine of a device in a ceremony, which may have no {@code node.conf} yet. A new device gets
+ * the same setting in that file.
+ */
+public final class CeremonyEngine {
+  /** Overrides the variable, in this process and in those that it starts for a ceremony. */
+  public static final String PROPERTY = "countersign.engine";
+
+  private static final String VARIABLE = "COUNTERSIGN_ENGINE";
+
+  private CeremonyEngine() {}
+
+  /** Returns a value of {@code device.engine}. */
+  static String setting() {
+    String named = System.getProperty(PROPERTY, System.getenv().getOrDefault(VARIABLE, ""));
+    return named.isEmpty() ? "auto" : named;
+  }
+
+  /** Accepts whichever engine this host has. Only for a ring whose keys are thrown away. */
+  public static void acceptAny() {
+    System.setProperty(PROPERTY, Engines.best().name());
+  }
+
+  /**
+   * @throws ConfigException if the engine is unknown, or not usable on this host
+   */
+  public static SecretArithmetic require() {
+    try {
+      return Engines.named(setting());
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(VARIABLE + ": " + e.getMessage());
+    } catch (IllegalStateException e) {
+      throw new ConfigException(
+          "%s. Fix that, or set %s=%s%s"
+              .formatted(
+                  e.getMessage(),
+                  VARIABLE,
+                  Engines.best().name(),
+                  Engines.best().constantTime()
+                      ? ""
+                      : " to accept that timing can leak the shares"));
+    }
+  }
+}
