@@ -35,10 +35,13 @@ start_proxy() {
   stop_and_start_nodes coordinator
   await_up amber basalt cobalt
   ip route replace local 127.0.0.1 dev lo src $people table local
-  sed "s/192.0.2.10:7443/$api source $proxy/" "$root/deploy/docs/examples/haproxy.cfg" >"$work/haproxy.cfg"
+  sed "s/192.0.2.10:7443/$api source $proxy check/" "$root/deploy/docs/examples/haproxy.cfg" >"$work/haproxy.cfg"
   /usr/sbin/haproxy -db -f "$work/haproxy.cfg" 3>&- &
   eventually answers $runners
   must answers ::1 '[::1]'
+  # Only a connection with a PROXY header is served from the proxy's address.
+  ! answers $proxy "$api" 2>/dev/null || fail "the proxy's address was served without a header"
+  eventually grep -aq "from $proxy, .* no PROXY header" "$nodes/coordinator/run/node.log"
   must json ".coordinators == [\"$proxy:443\"]" cs member connection --proxy $proxy
 }
 

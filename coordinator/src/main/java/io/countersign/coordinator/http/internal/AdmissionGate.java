@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.eclipse.jetty.io.AbstractConnection;
 import org.eclipse.jetty.io.Connection;
-import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.util.BufferUtil;
 import org.eclipse.jetty.util.thread.Scheduler;
@@ -20,9 +19,8 @@ import org.jspecify.annotations.Nullable;
  * <p>It keeps reading while it waits, to notice a client that gives up. Otherwise a queue of
  * abandoned connections would use up the turns of their own retries.
  */
-final class AdmissionGate extends AbstractConnection
-    implements Connection.UpgradeTo, Connection.UpgradeFrom {
-  /** The size of the buffers in which Jetty reads a PROXY header and what follows it. */
+final class AdmissionGate extends AbstractConnection implements Connection.UpgradeFrom {
+  /** Room for a {@link ProxyHeader} and the start of what follows it. */
   private static final int HELD_BYTES = 8192;
 
   private final Scheduler scheduler;
@@ -36,18 +34,11 @@ final class AdmissionGate extends AbstractConnection
    *
    * @param next creates the protocol that takes over
    */
-  AdmissionGate(
-      EndPoint endPoint, Connector connector, MeteredSocket socket, Supplier<Connection> next) {
-    super(endPoint, connector.getExecutor());
+  AdmissionGate(MeteredSocket socket, Connector connector, Supplier<Connection> next) {
+    super(socket, connector.getExecutor());
     this.scheduler = connector.getScheduler();
     this.socket = socket;
     this.next = next;
-  }
-
-  /** Takes the bytes that came with a PROXY header. */
-  @Override
-  public void onUpgradeTo(ByteBuffer bytes) {
-    BufferUtil.append(held, bytes);
   }
 
   @Override
@@ -64,11 +55,9 @@ final class AdmissionGate extends AbstractConnection
   @Override
   public void onFillable() {
     try {
-      // Bytes that came with a PROXY header are enough to ask for the turn.
-      boolean mustRead = turn != null || !held.hasRemaining();
-      if (mustRead && getEndPoint().fill(held) < 0) {
+      if (socket.fill(held) < 0) {
         close();
-      } else if (held.hasRemaining()) {
+      } else if (socket.identifyFrom(held) && held.hasRemaining()) {
         enterOrWait();
       } else {
         fillInterested();

@@ -3,12 +3,15 @@ package io.countersign.coordinator.http.internal;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ProtocolException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -21,13 +24,14 @@ import org.eclipse.jetty.io.ssl.SslConnection;
 import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.Connector;
 import org.eclipse.jetty.server.HttpConfiguration;
-import org.eclipse.jetty.server.ProxyConnectionFactory;
 import org.eclipse.jetty.server.Server;
 import org.eclipse.jetty.server.ServerConnector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Accepts a {@link WebListener}'s connections, and stacks their protocols: a PROXY header if the
- * peer is a listed proxy, the rate-limiting {@link AdmissionGate}, TLS and HTTP.
+ * Accepts a {@link WebListener}'s connections, and stacks their protocols: the rate-limiting {@link
+ * AdmissionGate}, TLS and HTTP.
  *
  * <p>Jetty's own limit stops accepting, so idle connections could lock everyone out. This connector
  * keeps accepting and has the {@link ConnectionTable} evict old ones, below TLS and so without
@@ -42,8 +46,9 @@ final class FairConnector extends ServerConnector {
   /** Linux's own limit. A client that finds the backlog full waits a second before it retries. */
   private static final int BACKLOG = 4096;
 
-  private static final int MAX_PROXY_HEADER_BYTES = 4096;
   private static final String GATE = "entrance";
+  private static final Duration BETWEEN_WARNINGS = Duration.ofMinutes(10);
+  private static final Logger DIAGNOSTICS = LoggerFactory.getLogger(FairConnector.class);
 
   private final Optional<Supplier<SSLEngine>> tls;
   private final WebListener.Limits limits;
@@ -54,8 +59,8 @@ final class FairConnector extends ServerConnector {
   private final Executor handshakes;
 
   private final HttpConfiguration http = StrictConnection.configuration();
-  private final ProxyConnectionFactory proxyHeaders = new ProxyConnectionFactory(GATE);
   private final AtomicBoolean ticking = new AtomicBoolean();
+  private final Map<InetAddress, Long> warnedAt = new ConcurrentHashMap<>();
 
   FairConnector(
       Server server,
@@ -69,9 +74,7 @@ final class FairConnector extends ServerConnector {
     this.limits = limits;
     this.fairness = fairness;
     this.table = new ConnectionTable(limits.connections(), fairness.throttle()::knows);
-    proxyHeaders.setMaxProxyHeader(MAX_PROXY_HEADER_BYTES);
-    // Without a header, Jetty goes on with the next factory of this list.
-    setConnectionFactories(List.of(proxyHeaders, new AdmissionGates()));
+    setConnectionFactories(List.of(new AdmissionGates()));
     setDefaultProtocol(GATE);
     setAcceptQueueSize(BACKLOG);
     setIdleTimeout(limits.idle().toMillis());
@@ -93,6 +96,20 @@ final class FairConnector extends ServerConnector {
 
   ConnectionThrottle throttle() {
     return fairness.throttle();
+  }
+
+  /** Logs, now and then, why a listed proxy's connections are closed. Its callers see no reason. */
+  void refused(InetAddress proxy, ProtocolException sent) {
+    long now = System.nanoTime();
+    Long last = warnedAt.get(proxy);
+    if (last == null || now - last > BETWEEN_WARNINGS.toNanos()) {
+      warnedAt.put(proxy, now);
+      DIAGNOSTICS.warn(
+          "closed a connection from {}, which is listed in coordinator.proxies and sent {}: make"
+              + " the proxy send one, and give it an address from which nothing else calls",
+          proxy.getHostAddress(),
+          sent.getMessage());
+    }
   }
 
   /** Returns the given turn, and starts the timer that gives out turns if it is still awaited. */
@@ -118,9 +135,9 @@ final class FairConnector extends ServerConnector {
   }
 
   /** Returns HTTP, inside TLS if the listener has that. */
-  private Connection afterGate(EndPoint outer, MeteredSocket socket) {
+  private Connection afterGate(MeteredSocket socket) {
     if (tls.isEmpty()) {
-      return new StrictConnection(http, this, outer, socket, Optional.empty(), limits);
+      return new StrictConnection(http, this, socket, socket, Optional.empty(), limits);
     }
     // The engine comes ready-made. So Jetty compares no SNI name with the certificate, which
     // clients pin.
@@ -129,7 +146,7 @@ final class FairConnector extends ServerConnector {
     Executor threads = task -> (socket.hasAsked() ? getExecutor() : handshakes).execute(task);
     SslConnection secure =
         new SslConnection(
-            getByteBufferPool(), threads, /* sslContextFactory= */ null, outer, engine);
+            getByteBufferPool(), threads, /* sslContextFactory= */ null, socket, engine);
     secure.setRenegotiationAllowed(false);
     EndPoint inner = secure.getSslEndPoint();
     inner.setConnection(
@@ -137,10 +154,7 @@ final class FairConnector extends ServerConnector {
     return secure;
   }
 
-  /**
-   * Creates each socket's first handler. Jetty calls it again for a proxy's socket, after the PROXY
-   * header.
-   */
+  /** Creates each socket's first handler. */
   private final class AdmissionGates extends AbstractConnectionFactory {
     AdmissionGates() {
       super(GATE);
@@ -148,14 +162,8 @@ final class FairConnector extends ServerConnector {
 
     @Override
     public Connection newConnection(Connector connector, EndPoint endPoint) {
-      boolean hasHeader = endPoint instanceof ProxyConnectionFactory.ProxyEndPoint;
-      MeteredSocket socket =
-          (MeteredSocket) (hasHeader ? ((EndPoint.Wrapper) endPoint).unwrap() : endPoint);
-      if (socket.beginProxyHeader()) {
-        return proxyHeaders.newConnection(connector, endPoint);
-      }
-      socket.identify(endPoint.getRemoteSocketAddress(), hasHeader);
-      return new AdmissionGate(endPoint, connector, socket, () -> afterGate(endPoint, socket));
+      MeteredSocket socket = (MeteredSocket) endPoint;
+      return new AdmissionGate(socket, connector, () -> afterGate(socket));
     }
   }
 }

@@ -2,11 +2,11 @@ package io.countersign.coordinator.http.internal;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
+import java.net.ProtocolException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.eclipse.jetty.io.ManagedSelector;
@@ -30,7 +30,7 @@ final class MeteredSocket extends SocketChannelEndPoint {
   private volatile InetAddress client;
   private volatile ConnectionThrottle.Ticket ticket;
   private volatile CompletableFuture<Boolean> turn = CompletableFuture.completedFuture(true);
-  private volatile boolean mayHaveProxyHeader;
+  private volatile boolean awaitsProxyHeader;
   private volatile boolean charging;
   private volatile boolean hasAsked;
 
@@ -44,7 +44,7 @@ final class MeteredSocket extends SocketChannelEndPoint {
     super(channel, selector, key, connector.getScheduler());
     this.connector = connector;
     this.client = peer;
-    this.mayHaveProxyHeader = fromProxy;
+    this.awaitsProxyHeader = fromProxy;
     this.ticket = connector.throttle().open(Origin.of(peer, false));
     this.tableEntry = new ConnectionTable.Caller(Origin.of(peer, fromProxy), this::close);
   }
@@ -62,23 +62,27 @@ final class MeteredSocket extends SocketChannelEndPoint {
     super.onClose(cause);
   }
 
-  /** Returns true at the first call for a listed proxy's connection, and false otherwise. */
-  boolean beginProxyHeader() {
-    boolean first = mayHaveProxyHeader;
-    mayHaveProxyHeader = false;
-    return first;
+  /**
+   * Returns true once the client is known. A listed proxy must first name it in a header, which is
+   * taken from these first bytes. If it could leave that out, its callers could write their own.
+   */
+  boolean identifyFrom(ByteBuffer first) throws IOException {
+    if (awaitsProxyHeader) {
+      try {
+        Optional<ProxyHeader> header = ProxyHeader.take(first);
+        awaitsProxyHeader = header.isEmpty();
+        header.ifPresent(read -> identify(read.client().orElse(client)));
+      } catch (ProtocolException e) {
+        connector.refused(client, e);
+        throw e;
+      }
+    }
+    return !awaitsProxyHeader;
   }
 
-  /**
-   * Notes whose connection this is.
-   *
-   * @param named the client. A proxy may name no IP address, and then counts as its own client
-   */
-  void identify(SocketAddress named, boolean proxied) {
-    if (named instanceof InetSocketAddress address && !address.isUnresolved()) {
-      client = address.getAddress();
-    }
-    Origin origin = Origin.of(client, proxied);
+  private void identify(InetAddress named) {
+    client = named;
+    Origin origin = Origin.of(client, /* proxied= */ true);
     ticket = connector.throttle().open(origin);
     connector.table().identified(tableEntry, origin);
   }

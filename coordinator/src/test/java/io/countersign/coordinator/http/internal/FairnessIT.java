@@ -60,9 +60,14 @@ class FairnessIT {
 
   @Test
   void onlyAConfiguredProxyNamesItsClient() throws IOException {
-    assertThat(reply(call("127.0.0.1", HEADER, "/"))).endsWith(" 192.0.2.1");
-    assertThat(reply(call("127.0.0.1", "", "/"))).endsWith(" 127.0.0.1").contains("tested-");
+    assertThat(reply(call("127.0.0.1", HEADER, "/"))).endsWith(" 192.0.2.1").contains("tested-");
     assertThat(reply(call("127.0.0.2", HEADER, "/"))).matches("(?s)HTTP/1.1 [45].*");
+  }
+
+  @Test
+  void aProxyMustSendExactlyOneHeader() throws IOException {
+    assertThat(reply(call("127.0.0.1", "", "/"))).isEmpty();
+    assertThat(reply(call("127.0.0.1", HEADER + HEADER, "/"))).matches("(?s)HTTP/1.1 [45].*");
   }
 
   @ParameterizedTest
@@ -72,6 +77,9 @@ class FairnessIT {
     "2111000cc0000201c0000202000101bb, 192.0.2.1",
     "21110010c0000201c0000202000101bb04000100, 192.0.2.1",
     "2121002420010db800000000000000000000000120010db8000000000000000000000002000101bb, 2001:db8:0:0:0:0:0:1",
+    "PROXY UNKNOWN what follows is ignored, 127.0.0.1",
+    "2011000cc0000201c0000202000101bb, 127.0.0.1",
+    "21000000, 127.0.0.1",
     "20000000, 127.0.0.1"
   })
   void bothVersionsOfTheHeaderAreReadInAnyPieces(String header, String client) throws IOException {
@@ -87,13 +95,21 @@ class FairnessIT {
   @ValueSource(
       strings = {
         "PROXY TCP4 192.0.2.1",
+        "PROXY TCP4 localhost 192.0.2.2 1 443",
+        "PROXY TCP4 192.0.2.1 localhost 1 443",
+        "PROXY TCP4 2001:db8::1 2001:db8::2 1 443",
+        "PROXY TCP6 192.0.2.1 192.0.2.2 1 443",
+        "PROXY TCP4 192.0.2.1 192.0.2.2 1 65536",
+        "PROXY UDP4 192.0.2.1 192.0.2.2 1 443",
+        "2211000cc0000201c0000202000101bb",
+        "2141000cc0000201c0000202000101bb",
         "PROXY TCP4 192.0.2.1 192.0.2.2 1 443                                                                                ",
         "3111000cc0000201c0000202000101bb",
         "21110004c0000201",
         "2111ffff"
       })
   void aMalformedHeaderEndsTheConnection(String header) throws IOException {
-    assertThat(reply(call("127.0.0.1", header(header), "/"))).matches("(?s)|HTTP/1.1 400.*");
+    assertThat(reply(call("127.0.0.1", header(header), "/"))).isEmpty();
   }
 
   @Test
