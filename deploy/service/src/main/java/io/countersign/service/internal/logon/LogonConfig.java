@@ -84,8 +84,14 @@ public final class LogonConfig {
   }
 
   private static CertificateModule cert(Section cert, Problems problems) {
-    Optional<Path> crls =
-        cert.has("crl-file") ? Optional.of(cert.path("crl-file")) : Optional.empty();
+    Optional<Path> crls = Optional.empty();
+    if (!cert.has("crl-file")) {
+      problems.add(
+          "service.logon.cert needs crl-file: name a file with the CAs' revocation lists, or write"
+              + " 'crl-file = none' to admit revoked certificates too");
+    } else if (!cert.text("crl-file").equals("none")) {
+      crls = Optional.of(cert.path("crl-file"));
+    }
     crls.ifPresent(file -> problems.trusted("crl-file", file));
     return new CertificateModule(authorities(cert, problems), crls);
   }

@@ -4,7 +4,9 @@ import static io.countersign.service.internal.logon.Fixtures.NOW;
 import static io.countersign.service.internal.logon.Fixtures.PEER;
 import static io.countersign.service.internal.logon.Fixtures.assertFails;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.deploy.config.ConfigException;
 import io.countersign.service.internal.policy.Caller;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -47,5 +49,20 @@ class CertificateLogonTest {
     X509Certificate foreign = new TestCa().issue("CN=billing", CLIENT, TestCa.FOREVER);
     assertFails("logon-failed", () -> cert.byCertificate(Fixtures.peer(1, foreign)));
     assertFails("logon-unavailable", () -> cert.byCertificate(Fixtures.peer(1, good)));
+  }
+
+  @Test
+  void revocationGoesUncheckedOnlyIfTheSettingsSaySo(@TempDir Path folder) throws Exception {
+    TestCa ca = new TestCa();
+    Fixtures.write(folder.resolve("ca.pem"), ca.pem());
+
+    assertThatThrownBy(() -> Fixtures.authenticator(folder, "cert { ca-file = ca.pem }"))
+        .isInstanceOf(ConfigException.class)
+        .hasMessageContaining("crl-file = none");
+    assertThat(
+            Fixtures.authenticator(folder, "cert { ca-file = ca.pem, crl-file = none }")
+                .byCertificate(Fixtures.peer(1, ca.issue("CN=billing", CLIENT, TestCa.FOREVER)))
+                .name())
+        .isEqualTo("cert:billing");
   }
 }
