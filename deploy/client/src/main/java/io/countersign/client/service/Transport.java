@@ -47,7 +47,7 @@ final class Transport {
   /**
    * Returns the JSON answer, or a missing node if the answer was binary and went to {@code out}.
    *
-   * @throws ClientException if there is no answer, or it is an error
+   * @throws ClientException if there is no answer, or it is an error other than {@code pending}
    * @throws UncheckedIOException if {@code out} fails, or holds only a part of the result
    */
   JsonNode send(HttpRequest request, Duration limit, @Nullable OutputStream out)
@@ -149,7 +149,7 @@ final class Transport {
       } catch (IOException notJson) {
         answer = MissingNode.getInstance();
       }
-      if (status / 100 != 2) {
+      if (status / 100 != 2 && !answer.path("code").asText().equals("pending")) {
         throw new ClientException(
             answer.path("code").asText("error"),
             status,

@@ -12,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +22,8 @@ final class Answers {
   private static final Logger LOG = LoggerFactory.getLogger(Answers.class);
   private static final byte[] DATA_START = "{\"data\":\"".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] DATA_END = "\"}".getBytes(StandardCharsets.US_ASCII);
+  private static final int ACCEPTED = 202;
+  private static final int CONFLICT = 409;
 
   private Answers() {}
 
@@ -31,21 +34,27 @@ final class Answers {
       ByteBuffer json = ByteBuffer.allocate(DATA_START.length + text.length + DATA_END.length);
       return Reply.ok(Reply.JSON, json.put(DATA_START).put(text).put(DATA_END).array());
     }
-    if (!(result instanceof Result.Pending pending)) {
-      return Reply.json(fields(result));
-    }
+    return result instanceof Result.Pending pending
+        ? json(ACCEPTED, progress(pending))
+        : Reply.json(fields(result));
+  }
+
+  private static Map<String, Object> progress(Result.Pending pending) {
     var status = pending.status();
-    return json(
-        202,
-        Map.of(
-            "request",
-            status.id(),
-            "state",
-            status.state(),
-            "missing",
-            status.missing(),
-            "canSucceed",
-            status.canSucceed()));
+    return Map.of(
+        "request",
+        status.id(),
+        "state",
+        status.state(),
+        "missing",
+        status.missing(),
+        "canSucceed",
+        status.canSucceed());
+  }
+
+  /** Returns true for the answer to a request that the ring has not yet signed. */
+  static boolean isPending(Reply reply) {
+    return reply.status() == ACCEPTED || reply.status() == CONFLICT;
   }
 
   static Reply json(int status, Object value) {
@@ -72,8 +81,20 @@ final class Answers {
     return Base64.getEncoder().encodeToString(bytes);
   }
 
-  /** Returns data as it is, and any other result as JSON. */
+  /**
+   * Returns data as it is, and a verdict as JSON. A pending signature is an error, because the
+   * caller would store any successful answer as the signature.
+   */
   static Reply raw(Result result) {
+    if (result instanceof Result.Pending pending) {
+      Map<String, Object> problem = new TreeMap<>(progress(pending));
+      problem.put("code", "pending");
+      problem.put(
+          "detail",
+          "the ring has not signed request %s yet: repeat the call once it is approved"
+              .formatted(pending.status().id()));
+      return new Reply(CONFLICT, Reply.PROBLEM, Octets.of(Json.write(problem)));
+    }
     return result instanceof Result.Data data
         ? Reply.ok(data.jose() ? "application/jose" : Reply.BYTES, data.bytes())
         : json(result);

@@ -24,10 +24,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /** The applications' routes besides {@code /v1/do}. They block, each on a thread of its own. */
 record ApiRoutes(LifeCycle service, Audit audit, Metrics metrics) {
   private static final String BEARER = "Bearer ";
+
+  /** An {@code Accept} header that asks first of all for a signature's own bytes. */
+  private static final Pattern RAW =
+      Pattern.compile("(?i)application/(octet-stream|jose)\\s*([,;].*)?");
 
   /** Well above the limit on ID tokens, so that a longer one is told of that limit. */
   private static final int MAX_BYTES = 32 * 1024;
@@ -94,7 +99,7 @@ record ApiRoutes(LifeCycle service, Audit audit, Metrics metrics) {
         Audit.await(entry.end(refusal.code()));
         throw refusal;
       }
-      Audit.await(entry.end(reply.status() == 202 ? "pending" : Audit.OK));
+      Audit.await(entry.end(Answers.isPending(reply) ? "pending" : Audit.OK));
       return reply;
     };
   }
@@ -172,7 +177,7 @@ record ApiRoutes(LifeCycle service, Audit audit, Metrics metrics) {
             .operations()
             .poll(
                 service.policy(), caller, call.rest(), DoRequest.timeout(call.query().get("wait")));
-    return call.header().apply("Accept").equals(Optional.of(Reply.BYTES))
+    return call.header().apply("Accept").filter(RAW.asMatchPredicate()).isPresent()
         ? Answers.raw(result)
         : Answers.json(result);
   }

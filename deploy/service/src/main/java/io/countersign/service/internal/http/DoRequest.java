@@ -80,9 +80,13 @@ record DoRequest(Sentence sentence, Input input, List<Input> items) {
     return PROTECTING.contains(sentence.op());
   }
 
-  /** Refuses a JSON call that would encrypt, sign or authenticate a field that it lacks. */
+  boolean takesData() {
+    return sentence.op() != Operation.RANDOM && sentence.op() != Operation.DATA_KEY;
+  }
+
+  /** Refuses a JSON call that lacks its data, as it does after an undefined variable. */
   void requireData() {
-    if (!protects()) {
+    if (!takesData()) {
       return;
     }
     List<Input> inputs = items.isEmpty() ? List.of(input) : items;

@@ -139,9 +139,7 @@ final class DoRoute implements DirectRoute {
       if (asked.protects() && body.length > MAX_PROTECTING_BYTES) {
         throw tooLarge();
       }
-      if (call.policy().requiresData()) {
-        asked.requireData();
-      }
+      asked.requireData();
       if (!asked.items().isEmpty()) {
         take(batches, 1);
         return CompletableFuture.supplyAsync(
@@ -173,6 +171,12 @@ final class DoRoute implements DirectRoute {
       entry.asked(asked);
       Call call = entry.call(service.policy(), session, asked.sentence());
       var unused = call.decision();
+      if (asked.takesData()
+          && request.header("Content-Length").isEmpty()
+          && request.header("Transfer-Encoding").isEmpty()) {
+        throw ServiceException.badRequest(
+            "the body is missing: send the data as the body, or 'Content-Length: 0' if there are no bytes");
+      }
       if (request.body().length().orElse(Long.MAX_VALUE) <= SMALL_BYTES
           || asked.sentence().op() == Operation.RANDOM) {
         return body().thenCompose(body -> run(call, () -> small(operations, call, asked, body)));

@@ -22,7 +22,6 @@ public final class Policy {
   private final LogonRules logon;
   private final DualControl control;
   private final Map<String, Product> products;
-  private final boolean requiresData;
 
   Policy(
       String domain,
@@ -32,8 +31,7 @@ public final class Policy {
       Map<Role, Callers> roles,
       LogonRules logon,
       DualControl control,
-      Map<String, Product> products,
-      boolean requiresData) {
+      Map<String, Product> products) {
     this.domain = domain;
     this.serial = serial;
     this.labels = Collections.unmodifiableSortedMap(new TreeMap<>(labels));
@@ -43,7 +41,6 @@ public final class Policy {
     this.logon = logon;
     this.control = control;
     this.products = Map.copyOf(products);
-    this.requiresData = requiresData;
   }
 
   public String domain() {
@@ -52,11 +49,6 @@ public final class Policy {
 
   public long serial() {
     return serial;
-  }
-
-  /** Returns true if a JSON call that protects data must have that field, even for no bytes. */
-  public boolean requiresData() {
-    return requiresData;
   }
 
   /** Returns the labels by name. */

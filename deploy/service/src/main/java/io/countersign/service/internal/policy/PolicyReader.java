@@ -61,21 +61,14 @@ public final class PolicyReader {
     LogonRules logon = logon(file.block("logon"), defined, Workload.read(file));
     DualControl control = DualControl.read(file.block("dual-control"), defined);
     Map<String, Product> products = ProductReader.read(file, defined);
-    boolean requiresData = file.flag("require-data", false);
+    // Signed policies have this setting. It has no effect, since every call needs its data.
+    var unused = file.flag("require-data", true);
     file.close();
     findings.throwIfAny(origin);
     Consistency.check(rules, findings);
     findings.throwIfAny(origin);
     return new Policy(
-        domain,
-        Long.parseLong(serial),
-        defined.labels(),
-        rules,
-        roles,
-        logon,
-        control,
-        products,
-        requiresData);
+        domain, Long.parseLong(serial), defined.labels(), rules, roles, logon, control, products);
   }
 
   private static List<Rule> rules(Block file, Definitions defined) {

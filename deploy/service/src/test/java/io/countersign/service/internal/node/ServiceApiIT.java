@@ -5,18 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.link.Terminal;
 import io.countersign.client.service.DataKey;
 import io.countersign.client.service.Item;
 import io.countersign.client.service.Operation;
+import io.countersign.client.service.PendingException;
 import io.countersign.client.service.Sentence;
 import io.countersign.client.service.ServiceClient;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.deploy.config.ConfigBlocks;
-import io.countersign.deploy.config.internal.RecordFiles;
 import io.countersign.deploy.node.LogOwners;
-import io.countersign.deploy.tls.TlsKeys;
 import io.countersign.deploy.tls.UnjudgedTls;
 import io.countersign.deploy.web.internal.WebCertificate;
 import io.countersign.protocol.engine.IdentitySigner;
@@ -36,14 +34,14 @@ import io.countersign.service.internal.logon.Authenticator;
 import io.countersign.service.internal.logon.Logon;
 import io.countersign.service.internal.logon.LogonConfig;
 import io.countersign.service.internal.logon.UserFile;
-import io.countersign.service.internal.ops.Operations;
-import io.countersign.service.internal.ops.RingSignatures;
+import io.countersign.service.internal.ops.MockRing;
 import io.countersign.service.internal.policy.ExamplePolicy;
 import io.countersign.service.internal.storage.FailingStorage;
 import io.countersign.service.internal.storage.Storage;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -108,9 +106,6 @@ class ServiceApiIT {
     Path passphrase = folder.resolve("passphrase");
     DurableFiles.create(passphrase, PASSWORD.getBytes(UTF_8));
     WebCertificate certificate = WebCertificate.generated(folder, "127.0.0.1", passphrase, CLOCK);
-    TlsKeys tls = TlsKeys.read(folder.resolve("tls.p12"), passphrase);
-    RingAccess access =
-        new RingAccess(folder, "one", Map.of(), made.ring, new RecordFiles(log), tls, identity);
     KeyServer keys = TestKeys.open();
     Authenticator authenticator = new Authenticator(users, any -> Optional.empty(), CLOCK);
     Unsealed unsealed =
@@ -118,7 +113,7 @@ class ServiceApiIT {
             TestKeys.root(),
             keys,
             new Logon(authenticator, "trial", "one", policy::require, keys, CLOCK),
-            new Operations(keys, new RingSignatures(access, keys.rows("ops"), CLOCK)));
+            MockRing.undecided(keys));
     Stages<Unsealed> stages = new Stages<>(audit::write, Unsealed::wipe);
     survey =
         new StoreSurvey(
@@ -221,11 +216,14 @@ class ServiceApiIT {
   }
 
   private ServiceClient client() throws Exception {
+    return builder().build();
+  }
+
+  private ServiceClient.Builder builder() throws Exception {
     return ServiceClient.builder()
         .server(URI.create("https://127.0.0.1:" + api.port()))
         .trust(folder.resolve(WebCertificate.GENERATED))
-        .password("local:demo", PASSWORD.toCharArray())
-        .build();
+        .password("local:demo", PASSWORD.toCharArray());
   }
 
   @Test
@@ -338,6 +336,9 @@ class ServiceApiIT {
       {encrypt + ",'items':[" + "{},".repeat(250) + "{}]}", "413 a batch has at most"},
       {encrypt + "}", "400 data is missing"},
       {"{'op':'sign'," + SENTENCE + "}", "400 data is missing"},
+      {"{'op':'decrypt'," + SENTENCE + "}", "400 data is missing"},
+      {"{'op':'rewrap'," + SENTENCE + "}", "400 data is missing"},
+      {"{'op':'verify'," + SENTENCE + ",'signature':'AAAA'}", "400 data is missing"},
       {encrypt + ",'items':[{'data':''},{'context':'AAAA'}]}", "400 items[1]: data is missing"},
       {encrypt + ",'context':''}", "400 a context has"},
       {encrypt + ",'context':'" + "A".repeat(343) + "='}", "400 a context has"},
@@ -356,6 +357,47 @@ class ServiceApiIT {
       assertThat(answer.statusCode() + " " + field(answer, "detail")).startsWith(bad[1]);
     }
     assertThat(field(post("/v1/do?op=data-key" + BACKUP, ""), "detail")).contains("send JSON");
+  }
+
+  @Test
+  void aRawCallWithoutABodyIsRefusedAndAnEmptyOneIsNot() throws Exception {
+    String target = "/v1/do?op=encrypt" + BACKUP;
+    try (Socket socket =
+        UnjudgedTls.client().getSocketFactory().createSocket("127.0.0.1", api.port())) {
+      String head =
+          "POST %s HTTP/1.1\r\nHost: 127.0.0.1:%d\r\nAuthorization: Bearer %s\r\nConnection: close\r\n\r\n";
+      socket.getOutputStream().write(head.formatted(target, api.port(), token).getBytes(UTF_8));
+      assertThat(new String(socket.getInputStream().readAllBytes(), UTF_8))
+          .startsWith("HTTP/1.1 400")
+          .contains("the body is missing");
+    }
+    assertThat(post(target, "").statusCode()).isEqualTo(200);
+  }
+
+  @Test
+  void aPendingSignatureIsAnErrorWhereverRawBytesAreExpected() throws Exception {
+    String sign = "/v1/do?op=sign&from=pipeline&to=customers&type=artifact&wait=0";
+    for (int size : new int[] {3, 100_000}) {
+      HttpResponse<byte[]> raw = post(sign, new byte[size]);
+      assertThat(raw.statusCode() + " " + field(raw, "code")).isEqualTo("409 pending");
+      assertThat(audit.tail(1).get(0)).contains("\"pending\"");
+
+      String fetch = "/v1/requests/" + field(raw, "request") + "?wait=0";
+      for (String type : List.of("application/octet-stream", "Application/JOSE, */*;q=0.1")) {
+        assertThat(send(to(fetch).header("Accept", type)).statusCode()).isEqualTo(409);
+        assertThat(audit.tail(1).get(0)).contains("\"pending\"");
+      }
+      assertThat(send(to(fetch)).statusCode()).isEqualTo(202);
+    }
+
+    Sentence sentence = new Sentence(Operation.SIGN, "pipeline", "customers", "artifact");
+    Path file = Files.write(folder.resolve("artifact"), new byte[3]);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (ServiceClient client = builder().patience(Duration.ZERO).build()) {
+      assertThatThrownBy(() -> client.perform(sentence, file, out))
+          .isInstanceOfSatisfying(PendingException.class, e -> assertThat(e.request()).hasSize(64));
+    }
+    assertThat(out.size()).isZero();
   }
 
   @Test

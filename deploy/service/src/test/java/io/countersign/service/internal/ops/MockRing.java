@@ -13,6 +13,7 @@ import java.security.Signature;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
@@ -79,7 +80,18 @@ public final class MockRing implements Requester {
 
   /** Returns the operations of a service whose policy names no ring key. */
   public static Operations operations(KeyServer keys) {
-    return new Operations(
-        keys, new RingSignatures(new MockRing(), new MemoryStorage(), Clock.systemUTC()));
+    return new MockRing().serving(keys);
+  }
+
+  /** Returns the operations of a service whose ring keeps each request waiting for approvers. */
+  public static Operations undecided(KeyServer keys) {
+    MockRing ring = new MockRing();
+    ring.state = "collecting";
+    ring.notAfter = Instant.now().plus(Duration.ofDays(1)).getEpochSecond();
+    return ring.serving(keys);
+  }
+
+  private Operations serving(KeyServer keys) {
+    return new Operations(keys, new RingSignatures(this, new MemoryStorage(), Clock.systemUTC()));
   }
 }
