@@ -14,7 +14,7 @@ sign_boot_loader() {
   must test_program agent.internal.CheapCards "$people"/{ada,alan}
   mkdir dist
   cp $unsigned dist/boot.efi
-  sed -i 's/\*\.exe/*.efi/' signing.conf
+  sed -i 's/\[dD\]\[lL\]\[lL\]/efi/' signing.conf
   id=$(ask sign --list signing.conf)
   for name in ada alan; do must cs approve "$id" --document dist --yes --card "$people/$name.card" --pin-file "$people/$name.pin"; done
   must cs sign --list signing.conf --wait "$limit"

@@ -59,6 +59,7 @@ must cs ca issue --key ed --for-key main --subject CN=Releases --profile code-si
 must openssl verify -CAfile root.pem leaf.pem
 must cs ca revoke leaf.pem --key ed -o ed.crl
 says 2 'certificate revoked' openssl verify -crl_check -CAfile root.pem -CRLfile ed.crl leaf.pem
+says 1 'certificate was revoked .* by the CA ed' cs sign large --as cms --key main --certificate leaf.pem -o revoked.p7s
 ed large --as cms --certificate root.pem --pem
 says 0 'Signature status: ok' certtool --p7-verify --load-certificate root.pem --load-data large --infile large.p7s
 

@@ -34,6 +34,9 @@ mv signed first
 RUN=71 must "${sign[@]}" --wait "$limit"
 must diff -r first signed
 
+RUN=72 says 0 'was already signed' "${sign[@]}" --force --wait 0
+
+rm -r signed
 finished key settings release --veto --yes
 RUN=72 says '[45]' 'stays open' "${sign[@]}" --force --wait 0
 must at pia refuse "$(for_people)" --reason 'not this tag'

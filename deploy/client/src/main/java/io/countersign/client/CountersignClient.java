@@ -7,13 +7,12 @@ import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
 import io.countersign.client.internal.RingAccess;
-import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.SigningOperation;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.client.internal.cms.TimestampRetries;
+import io.countersign.client.internal.formats.FormatSigner;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.RawSubject;
-import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.protocol.evidence.FileSubject;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.key.KeyType;
@@ -28,7 +27,7 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.security.interfaces.RSAPublicKey;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
@@ -168,7 +167,8 @@ public final class CountersignClient implements AutoCloseable {
    * requester that has that file.
    *
    * @return the request's state; the output exists if the result holds a signature
-   * @throws FormatException if the format rejects the input, or it changed since the first call
+   * @throws FormatException if the format rejects the input, it changed since the first call, or
+   *     the key or its certificate has expired or is revoked
    * @throws FileAlreadyExistsException if the output exists
    */
   public SigningResult signAs(
@@ -178,8 +178,9 @@ public final class CountersignClient implements AutoCloseable {
       throw new FileAlreadyExistsException(output.toString());
     }
     access.refresh();
-    SigningKey ringKey = new KeyCertificates(access).forFormat(key, format.name());
-    FormatSigning signing = new FormatSigning(format, ringKey, input, Instant.now());
+    FormatSigner signer = new FormatSigner(access, key, format, InstantSource.system());
+    FormatSigning signing = signer.signing(input);
+    signer.requireBeforeAsking(warning -> {});
     TimestampRetries retries = new TimestampRetries(Deadline.after(wait), line -> {});
     PreparedRequest pending =
         PreparedRequest.open(
@@ -187,6 +188,7 @@ public final class CountersignClient implements AutoCloseable {
             key,
             Optional.of(Path.of(output + PendingFile.SUFFIX)),
             signing::subject,
+            options.note(),
             time -> {
               Prepared first = signing.prepare(time);
               retries.trial(
@@ -196,20 +198,21 @@ public final class CountersignClient implements AutoCloseable {
               return List.of(first);
             },
             items -> access.request(key, items.get(0), options));
-    pending.requireNote(options.note());
     return new SigningOperation(pending, pending.submission(access, options.grant()))
         .run(
             wait,
             seen -> {},
-            signed ->
-                retries.run(
-                    () -> {
-                      try (StagedFile staged = StagedFile.beside(output)) {
-                        signing.attach(pending.items().get(0), signed.signatures(), staged.path());
-                        staged.executableLike(signing.original());
-                        staged.create();
-                      }
-                    }))
+            signed -> {
+              signer.requireBeforeWriting();
+              retries.run(
+                  () -> {
+                    try (StagedFile staged = StagedFile.beside(output)) {
+                      signing.attach(pending.items().get(0), signed.signatures(), staged.path());
+                      staged.executableLike(signing.original());
+                      staged.create();
+                    }
+                  });
+            })
         .result();
   }
 

@@ -1,8 +1,8 @@
 package io.countersign.deploy.fuzz;
 
 import io.countersign.client.ClientException;
-import io.countersign.client.ca.internal.CrlAnswer;
 import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.CrlAnswer;
 import io.countersign.coordinator.http.internal.routes.BodyParts;
 import io.countersign.coordinator.internal.delegation.DelegationParts;
 import io.countersign.coordinator.internal.event.EventSerializer;

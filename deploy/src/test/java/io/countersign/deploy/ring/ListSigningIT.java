@@ -1,5 +1,6 @@
 package io.countersign.deploy.ring;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -20,7 +21,10 @@ import io.countersign.admin.internal.signing.SigningList;
 import io.countersign.client.ClientException;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.internal.Answer;
+import io.countersign.client.internal.Batches;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.PreparedRequest;
 import io.countersign.client.internal.ReleaseRequests;
 import io.countersign.client.internal.Reply;
 import io.countersign.protocol.internal.record.TrustAnchor;
@@ -34,6 +38,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -146,6 +151,7 @@ class ListSigningIT {
     assertThat(folder.resolve("signing.conf.pending")).doesNotExist();
     POSTS.set(0);
     assertThat(sign(list(RULES)).batches()).isEqualTo(signed.batches());
+    assertThat(sign(list(RULES), /* force= */ true).batches()).isEqualTo(signed.batches());
     assertThat(POSTS).hasValue(0);
 
     assertFails(verify(list(RULES), "format=raw"), Kind.UNMET, "format=raw");
@@ -393,6 +399,10 @@ class ListSigningIT {
   }
 
   private ReleaseRequests twoBatches(String secondPurpose) throws Exception {
+    return twoBatches(secondPurpose, "kept");
+  }
+
+  private ReleaseRequests twoBatches(String secondPurpose, String place) throws Exception {
     ToBeSigned bytes =
         ToBeSigned.of("a", "document", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, new byte[] {1});
     List<ReleaseRequests.Part> parts =
@@ -404,7 +414,7 @@ class ListSigningIT {
     return ReleaseRequests.open(
         ring.access,
         new ReleaseRequests.Plan(
-            parts, "", SigningOptions.DEFAULT, folder.resolve("kept"), "batch"));
+            parts, "", SigningOptions.DEFAULT, folder.resolve(place), "batch"));
   }
 
   private static List<Reply> approval(ReleaseRequests release) throws Exception {
@@ -425,6 +435,61 @@ class ListSigningIT {
     ReleaseRequests resumed = twoBatches("document");
     assertThat(approval(resumed).get(1).isDone()).isFalse();
     assertFirstIsCancelled(resumed);
+  }
+
+  @Test
+  void aCancelledReleaseGivesWayToAnotherAndLeavesNothingOpen() throws Exception {
+    ReleaseRequests wrong = twoBatches("document", "signing.conf.pending");
+    List<Reply> approved = approval(wrong);
+    assertThatThrownBy(() -> sign(list(RULES))).hasMessageContaining("delete");
+    Answer unused = ring.access.submitter().cancel(approved.get(1).id());
+    assertThat(sign(list(RULES)).release()).isNotEqualTo(wrong.id());
+    assertThat(verify(list(RULES)).failure()).isEmpty();
+    assertFirstIsCancelled(wrong);
+  }
+
+  @Test
+  void aCancelledBatchGivesWayToAnother() throws Exception {
+    PreparedRequest wrong = batchOf("wrong", "");
+    Batches.Result unused =
+        Batches.run(
+            ring.access,
+            wrong.request(),
+            List.of(entry("wrong"), entry("x")),
+            Duration.ZERO,
+            seen -> {});
+    assertThatThrownBy(() -> batchOf("right", "")).hasMessageContaining("request cancel");
+    assertThatThrownBy(() -> batchOf("wrong", "why")).hasMessageContaining("the note changed");
+    assertThat(ring.access.submitter().cancel(wrong.request().id().hex()).hasFailed()).isTrue();
+    assertThat(batchOf("wrong", "").resumed()).isTrue();
+    assertThat(batchOf("right", "").resumed()).isFalse();
+  }
+
+  private static ToBeSigned entry(String name) {
+    return ToBeSigned.of(
+        name, "document", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, name.getBytes(UTF_8));
+  }
+
+  private PreparedRequest batchOf(String name, String note) throws Exception {
+    return PreparedRequest.open(
+        ring.access,
+        "main",
+        Optional.of(folder.resolve("a.pending")),
+        () -> Map.of("the input", name),
+        note,
+        time -> List.of(new Prepared(entry(name)), new Prepared(entry("x"))),
+        entries -> Batches.request(ring.access, "main", entries, SigningOptions.DEFAULT));
+  }
+
+  @Test
+  void aProgramWithoutASignatureInsideFailsBeforeAnybodyIsAsked() throws Exception {
+    Files.copy(
+        Path.of("admin/src/test/resources/io/countersign/client/internal/formats/app.exe"),
+        folder.resolve("dist/core.dll"));
+    POSTS.set(0);
+    assertThatThrownBy(() -> sign(list("{ files = \"**/*\", key = main }")))
+        .hasMessageContainingAll("nobody is asked", "core.dll", "as = authenticode");
+    assertThat(POSTS).hasValue(0);
   }
 
   @Test

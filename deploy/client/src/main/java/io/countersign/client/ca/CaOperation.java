@@ -150,6 +150,13 @@ public final class CaOperation<T> {
     if (found.isEmpty()) {
       return found;
     }
+    if (!found.get().isFor(plan.subject(), options.note())
+        && ring.status(ring.id(key.name(), found.get(), file.get()))
+            .filter(Answer::hasFailed)
+            .isPresent()) {
+      forget();
+      return Optional.empty();
+    }
     found.get().requireSubject(plan.subject(), file.get());
     String id = ring.id(key.name(), found.get(), file.get());
     PendingFile.requireNote(options.note(), found.get().request(), file.get());

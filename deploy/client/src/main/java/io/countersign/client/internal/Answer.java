@@ -46,6 +46,11 @@ public record Answer(RequestStatus status, Octets signature, Octets json) {
     return status.state().equals("signed");
   }
 
+  /** Returns true if the request has ended without its signatures. */
+  public boolean hasFailed() {
+    return status.state().equals("refused") || status.state().equals("expired");
+  }
+
   /**
    * Returns the status, with the verified signature if the request is signed.
    *

@@ -132,10 +132,21 @@ public record PendingFile(Map<String, String> subject, String request, List<Prep
       if (!Objects.equals(subject.get(name), now.get(name))) {
         throw new FormatException(
             FormatException.Kind.CHANGED,
-            "%s changed since the request in %s was made: restore it, or delete that file to ask again"
+            "%s changed since the request in %s was made: restore it. To ask again, run 'countersign request cancel ID', or delete that file if it is signed"
                 .formatted(Name.printable(name), file));
       }
     }
+  }
+
+  /** Returns true if a command with these inputs and this note may resume the request. */
+  public boolean isFor(Map<String, String> now, String note) {
+    return subject.equals(now)
+        && (note.isEmpty() || note.equals(SignedRequest.again(request).note()));
+  }
+
+  /** Returns the id of the request, which is not verified. */
+  String id() {
+    return JobFacts.unverified(request).id().hex();
   }
 
   /**

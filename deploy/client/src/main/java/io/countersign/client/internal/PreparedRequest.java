@@ -50,7 +50,8 @@ public record PreparedRequest(
   }
 
   /**
-   * @param subject must be those in an existing file
+   * @param subject must be those in an existing file, unless its request has failed
+   * @param note likewise, if it is not empty
    * @throws FormatException if the file is damaged, or for another subject, ring or requester
    */
   public static PreparedRequest open(
@@ -58,13 +59,19 @@ public record PreparedRequest(
       String key,
       Optional<Path> file,
       Inputs subject,
+      String note,
       Preparation preparation,
       Requester requester)
       throws IOException, InterruptedException {
     Optional<PendingFile> found =
         file.isPresent() ? PendingFile.read(file.get()) : Optional.empty();
-    if (found.isPresent()) {
+    if (found.isPresent()
+        && !found.get().isFor(subject.byName(), note)
+        && access.submitter().hasFailed(found.get())) {
+      Files.deleteIfExists(file.get());
+    } else if (found.isPresent()) {
       found.get().requireSubject(subject.byName(), file.get());
+      PendingFile.requireNote(note, found.get().request(), file.get());
       SignedRequest request =
           found.get().verifiedRequest(access.ring(), access.requester(), key, file.get());
       return new PreparedRequest(file, request, found.get().items(), true);
@@ -108,11 +115,6 @@ public record PreparedRequest(
       }
     }
     return new PreparedRequest(file, access.pending().beginningAt(request, time), items, false);
-  }
-
-  /** As {@link PendingFile#requireNote}. */
-  public void requireNote(String note) {
-    file.ifPresent(path -> PendingFile.requireNote(note, request.jws().text(), path));
   }
 
   /** Returns the submission of a request that has one item. */

@@ -14,6 +14,7 @@ import io.countersign.protocol.internal.policy.ReleasePart;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -97,6 +99,49 @@ public final class ReleaseRequests {
     return new ReleaseRequests(access, plan, earlier.orElse(made), earlier.isPresent());
   }
 
+  /**
+   * Removes a stored release that is for other inputs and has failed, and cancels what is left of
+   * it. With the same inputs it stays, so that the requester learns why it failed.
+   *
+   * @return true if it was removed
+   */
+  public static boolean dropFailed(RingAccess access, Plan plan)
+      throws IOException, InterruptedException {
+    if (!Files.exists(plan.file(0)) || !isChanged(access, plan)) {
+      return false;
+    }
+    Map<Path, PendingFile> all = new TreeMap<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(plan.folder(), "[a-z]*-{?,??}")) {
+      for (Path file : files) {
+        PendingFile.read(file).ifPresent(stored -> all.put(file, stored));
+      }
+    }
+    boolean failed = false;
+    for (PendingFile stored : all.values()) {
+      failed |= access.submitter().hasFailed(stored);
+    }
+    if (!failed) {
+      return false;
+    }
+    for (PendingFile stored : all.values()) {
+      cancel(access, access.submitter().find(stored.id()).stream().toList());
+    }
+    for (Path file : all.keySet()) {
+      Files.delete(file);
+    }
+    deleteIfEmpty(plan.folder());
+    return true;
+  }
+
+  private static boolean isChanged(RingAccess access, Plan plan) throws IOException {
+    try {
+      stored(access, plan);
+      return false;
+    } catch (FormatException otherInputsOrKeys) {
+      return true;
+    }
+  }
+
   private static List<Asked> stored(RingAccess access, Plan plan) throws IOException {
     List<Asked> found = new ArrayList<>();
     for (Part part : plan.parts()) {
@@ -131,7 +176,7 @@ public final class ReleaseRequests {
   private static FormatException changed(String what, Plan plan) {
     return new FormatException(
         FormatException.Kind.CHANGED,
-        "%s changed since the release was asked for: restore it, or delete %s to ask again"
+        "%s changed since the release was asked for: restore it. To ask again, end the release with 'countersign request cancel ID', or delete %s if it is signed"
             .formatted(what, plan.folder()));
   }
 
@@ -249,8 +294,8 @@ public final class ReleaseRequests {
       Duration turn = Collections.min(List.of(TURN, end.remaining()));
       answers.set(i, access.submitter().awaitApproval(answers.get(i), turn, seen.get(i)));
     }
-    if (answers.stream().anyMatch(ReleaseRequests::hasFailed)) {
-      cancel(answers);
+    if (answers.stream().anyMatch(Answer::hasFailed)) {
+      cancel(access, answers);
     }
     return answers.stream().map(one -> Reply.of(one, isApproved(one))).toList();
   }
@@ -287,13 +332,13 @@ public final class ReleaseRequests {
         throw new ClientException(
             e.code(), e.status(), e.getMessage() + "; to ask again, delete " + plan.folder());
       }
-      cancel(answers);
+      cancel(access, answers);
       forget();
       throw e;
     }
   }
 
-  private void cancel(List<Answer> answers) throws InterruptedException {
+  private static void cancel(RingAccess access, List<Answer> answers) throws InterruptedException {
     for (Answer one : answers) {
       if (!one.status().hasEnded()) {
         Answer unused = access.submitter().cancel(one.status().id());
@@ -303,15 +348,11 @@ public final class ReleaseRequests {
 
   private static boolean isDecided(List<Answer> answers) {
     return answers.stream().allMatch(ReleaseRequests::isApproved)
-        || answers.stream().anyMatch(ReleaseRequests::hasFailed);
+        || answers.stream().anyMatch(Answer::hasFailed);
   }
 
   private static boolean isApproved(Answer batch) {
     return Submitter.isApproved(batch) || batch.status().state().equals("completed");
-  }
-
-  private static boolean hasFailed(Answer batch) {
-    return batch.status().hasEnded() && !isApproved(batch);
   }
 
   /** Removes the pending files, and their directory if it holds nothing else. */
@@ -319,8 +360,12 @@ public final class ReleaseRequests {
     for (int i = 0; i < batches.size(); i++) {
       Files.deleteIfExists(plan.file(i));
     }
+    deleteIfEmpty(plan.folder());
+  }
+
+  private static void deleteIfEmpty(Path folder) throws IOException {
     try {
-      Files.deleteIfExists(plan.folder());
+      Files.deleteIfExists(folder);
     } catch (DirectoryNotEmptyException e) {
       // Another round is still stored there.
     }

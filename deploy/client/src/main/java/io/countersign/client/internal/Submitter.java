@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Submits signed requests and follows them. Every call is idempotent. */
 public final class Submitter {
+  private static final int NOT_FOUND = 404;
   static final Duration ENTRY_HELD = Duration.ofSeconds(10);
 
   private final Coordinators coordinators;
@@ -164,6 +165,28 @@ public final class Submitter {
 
   public Answer cancel(String id) throws InterruptedException {
     return Answer.of(coordinators.post(path(id) + "/cancel", Duration.ZERO, Map.of()));
+  }
+
+  /** Returns a request's state, unless the coordinator has no such request of this requester. */
+  Optional<Answer> find(String id) throws InterruptedException {
+    try {
+      return Optional.of(await(id, Duration.ZERO));
+    } catch (ClientException e) {
+      if (e.status() == NOT_FOUND) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  /** Returns true if a stored request was refused or cancelled, or has failed or expired. */
+  boolean hasFailed(PendingFile stored) throws InterruptedException {
+    return find(stored.id())
+        .map(Answer::hasFailed)
+        .orElseGet(
+            () ->
+                SignedRequest.again(stored.request()).notAfter()
+                    < clock.instant().getEpochSecond());
   }
 
   /** Returns true for a batch or grant that can be used. */

@@ -1,11 +1,11 @@
 package io.countersign.deploy.client;
 
 import io.countersign.client.ClientException;
-import io.countersign.client.ca.internal.CrlAnswer;
 import io.countersign.client.ca.internal.DeviceCrls;
 import io.countersign.client.ca.internal.acme.ValidatorReports;
 import io.countersign.client.internal.CoordinatorConnection;
 import io.countersign.client.internal.Coordinators;
+import io.countersign.client.internal.CrlAnswer;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Submitter;
 import io.countersign.coordinator.CustodyView;

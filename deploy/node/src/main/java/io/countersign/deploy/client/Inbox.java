@@ -2,9 +2,9 @@ package io.countersign.deploy.client;
 
 import io.countersign.agent.ApproverCard;
 import io.countersign.agent.Card;
-import io.countersign.client.ca.internal.CrlAnswer;
 import io.countersign.client.internal.Attachments;
 import io.countersign.client.internal.Coordinators;
+import io.countersign.client.internal.CrlAnswer;
 import io.countersign.coordinator.InboxView;
 import io.countersign.coordinator.RequestView;
 import io.countersign.coordinator.internal.ca.CrlContext;

@@ -29,10 +29,16 @@ import java.util.stream.Stream;
 
 /**
  * The API for a CI job, which signs each call and has no certificate. While its token is valid, it
- * may read the records and submit. After that, it can only finish the requests of its own run.
+ * may read the records and submit. After that, it can only finish the requests of its own run, for
+ * which it reads whether their keys or certificates are revoked.
  */
 record JobRoutes(
-    HttpSetup setup, Asker asker, BodyReader bodies, RequestRoutes requests, RecordRoutes records) {
+    HttpSetup setup,
+    Asker asker,
+    BodyReader bodies,
+    RequestRoutes requests,
+    RecordRoutes records,
+    CaRoutes authority) {
   /** Each request whose run is looked up may have to be read from the journal. */
   private static final int MOST_LOOKED_UP = 32;
 
@@ -84,7 +90,8 @@ record JobRoutes(
                       requireValidToken(job);
                       return records.showToCard(sequence);
                     })),
-        new OpenPgpRoutes(asker.system(), setup.ring()).read(() -> requireValidToken(job)),
+        new OpenPgpRoutes(asker.system(), setup.ring()).read(),
+        path("keys/NAME/crl", name -> onGet(() -> authority.crl(Routes.key(setup.ring(), name)))),
         path("formats", () -> onGet(() -> formats(job))),
         path("requests", () -> onGet(() -> list(request, job))),
         path("requests", () -> onPost(() -> submitOne(request, job))),

@@ -109,10 +109,10 @@ final class Routes {
     EvidenceRoutes evidence = new EvidenceRoutes(setup.records(), disk);
     HistoryRoutes history = new HistoryRoutes(setup, asker, RequestHistory.get(system), disk);
     this.requests = new RequestRoutes(setup, asker, bodies, evidence, history, records);
-    this.jobs = new JobRoutes(setup, asker, bodies, requests, records);
     this.calls = new AgentCalls(setup, System::nanoTime, CardUses.get(system));
     calls.callers().keepIn(new LastUses(CaService.get(system), ring, setup.clock()));
     this.authority = new CaRoutes(CaService.get(system), ring, bodies);
+    this.jobs = new JobRoutes(setup, asker, bodies, requests, records, authority);
     this.attachments = new AttachmentRoutes(CaService.get(system), setup, bodies);
     this.openPgp = new OpenPgpRoutes(system, ring);
     this.receipts = new ReceiptRoutes(CaService.get(system), ring);

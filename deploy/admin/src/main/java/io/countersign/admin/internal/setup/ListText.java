@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Generates a team's first {@code signing.conf}, the list that says which files of a release are
@@ -17,21 +18,21 @@ final class ListText {
 
   /**
    * The usual files of the formats that are made for one kind of file. Windows ignores a name's
-   * case. DLLs are left to the team, because some are a vendor's and have its signature.
+   * case.
    */
   private static final Map<String, String> PATTERNS =
       Map.of(
           "rpm", "**/*.rpm",
-          "authenticode", "**/*.[eE][xX][eE]",
-          "jar", "**/*.jar",
+          "authenticode", "**/*.{[eE][xX][eE],[dD][lL][lL],[mM][sS][iI]}",
+          "jar", "**/*.{jar,war,ear}",
           "dsse", "**/*.intoto",
           "cosign", "**/*.payload",
           "openpgp-clear", "**/Release");
 
   private static final String AUTHENTICODE_ADVICE =
       """
-        # Add your own DLLs and installers, such as "**/*.dll" and "**/*.msi", to this rule's 'files' and to each 'except'.
-        # Also add a timestamp-url, without which signatures expire with the certificate.
+        # Name a vendor's programs and DLLs in an 'except' of this rule, or they are signed as yours.
+        # Add a timestamp-url, without which signatures expire with the certificate.
       """;
 
   private ListText() {}
@@ -56,12 +57,37 @@ final class ListText {
                 .collect(Collectors.joining("\n")));
   }
 
-  private static String rule(String format, List<String> all, Map<FormatGroup, String> keys) {
+  /** Returns true if signing changes files, so that their checksums need a second round. */
+  static boolean hasSecondRound(List<String> formats) {
+    return Stream.of("rpm", "authenticode", "jar").anyMatch(formats::contains);
+  }
+
+  /** Returns the text of the second round's list. */
+  static String ofIndexes(Map<FormatGroup, String> keys) {
+    String format = keys.containsKey(FormatGroup.OPENPGP) ? "openpgp" : "cms";
+    return """
+    # The second round of a release, which signs the checksums of all its files: see docs/guides/sign-the-indexes.md.
+    from = signed
+    after = %s
+    sign = [
+      { files = SHA256SUMS, %s }
+    ]
+    """
+        .formatted(ProjectFiles.LIST, signer(format, keys));
+  }
+
+  private static String signer(String format, Map<FormatGroup, String> keys) {
     FormatGroup group = SetupBlock.group(format);
     String key = Objects.requireNonNull(keys.get(group));
+    return "as = %s, key = %s".formatted(format, key)
+        + (group == FormatGroup.CMS
+            ? ", certificate = \"" + ProjectFiles.certificate(key) + "\""
+            : "");
+  }
+
+  private static String rule(String format, List<String> all, Map<FormatGroup, String> keys) {
     List<String> settings = new ArrayList<>();
-    String files = "\"" + PATTERNS.getOrDefault(format, ALL) + "\"";
-    settings.add("files = " + (format.equals("authenticode") ? "[ " + files + " ]" : files));
+    settings.add("files = \"" + PATTERNS.getOrDefault(format, ALL) + "\"");
     String others =
         all.stream()
             .filter(PATTERNS::containsKey)
@@ -70,12 +96,8 @@ final class ListText {
     if (!PATTERNS.containsKey(format) && !others.isEmpty()) {
       settings.add("except = [ " + others + " ]");
     }
-    settings.add("as = " + format);
-    settings.add("key = " + key);
-    if (group == FormatGroup.CMS) {
-      settings.add("certificate = \"" + ProjectFiles.certificate(key) + "\"");
-    }
-    if (group == FormatGroup.DSSE) {
+    settings.add(signer(format, keys));
+    if (SetupBlock.group(format) == FormatGroup.DSSE) {
       settings.add("bundle = true");
     } else if (format.equals("openpgp-clear")) {
       settings.add("result = InRelease");

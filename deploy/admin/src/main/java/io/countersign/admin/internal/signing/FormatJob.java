@@ -7,6 +7,7 @@ import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.Reply;
 import io.countersign.client.internal.cms.TimestampRetries;
+import io.countersign.client.internal.formats.FormatSigner;
 import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.util.Optional;
 public final class FormatJob implements FileJob {
   private final SigningSession session;
   private final String name;
+  private final FormatSigner signer;
   private final FormatSigning signing;
   private final SignatureOutput target;
   private final boolean first;
@@ -33,12 +35,14 @@ public final class FormatJob implements FileJob {
   public FormatJob(
       SigningSession session,
       String name,
-      FormatSigning signing,
+      FormatSigner signer,
+      Path input,
       SignatureOutput target,
       boolean first) {
     this.session = session;
     this.name = name;
-    this.signing = signing;
+    this.signer = signer;
+    this.signing = signer.signing(input);
     this.target = target;
     this.first = first;
   }
@@ -112,6 +116,7 @@ public final class FormatJob implements FileJob {
 
   @Override
   public void attach(Prepared prepared, Reply signed) throws IOException, InterruptedException {
+    signer.requireBeforeWriting();
     // An earlier run may have written this signature before a time stamp was asked for.
     if (!written || signing.unstamped(result()).contains(signed.signature())) {
       OutputFile output = written ? target.signature().forced() : target.signature();

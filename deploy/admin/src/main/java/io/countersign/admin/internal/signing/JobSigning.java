@@ -108,9 +108,9 @@ public final class JobSigning {
             key,
             file.or(() -> Optional.of(place).filter(Files::exists)),
             job::subject,
+            signing.note(),
             time -> List.of(job.prepare(time)),
             items -> access.request(key, items.get(0), signing));
-    pending.requireNote(signing.note());
     SigningOperation.Submission submission = pending.submission(access, signing.grant());
     return new SigningOperation(
             new Stored(pending, job, place, session.listener()),

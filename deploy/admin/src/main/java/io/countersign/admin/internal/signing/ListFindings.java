@@ -56,27 +56,27 @@ public final class ListFindings {
   }
 
   /**
-   * Returns a warning for each format that could sign inside further files.
+   * Returns a refusal for each format whose users would miss a signature inside a file.
    *
-   * @param authenticode true if the ring has a key for it, even if no rule names that format
+   * @param codeSigningKey true if the ring has a key for Authenticode
    */
-  List<String> missedEmbedding(boolean authenticode) throws IOException {
-    Set<String> formats = new TreeSet<>(authenticode ? Set.of("authenticode") : Set.of());
-    list.rules().stream()
-        .filter(SigningList.Rule::embeds)
-        .forEach(rule -> formats.add(rule.formatName()));
+  List<String> missedEmbedding(boolean codeSigningKey) throws IOException {
     List<String> found = new ArrayList<>();
-    for (String format : formats) {
-      List<Path> missed = EmbeddableFiles.missedBy(files, format, unlisted.paths());
+    for (EmbeddableFiles kind : EmbeddableFiles.values()) {
+      List<Path> missed = kind.missedBy(files, unlisted.paths(), codeSigningKey);
       if (!missed.isEmpty()) {
         found.add(
-            WARNING
-                + list.about(
-                    "no signature will be inside %s: add them to a rule with 'as = %s', or to its 'except' if that is intended"
-                        .formatted(firstFew(missed, MAX_NAMED), format)));
+            list.about(
+                "no signature would be inside %s: %s"
+                    .formatted(firstFew(missed, MAX_NAMED), kind.advice(list))));
       }
     }
     return found;
+  }
+
+  /** Returns true if a result lacks the time stamp that its rule asks for. */
+  boolean lacksTimestamps() throws IOException {
+    return !timestamps(/* signing= */ false).isEmpty();
   }
 
   /** Returns the findings for a signed release, apart from the {@link #rejections}. */
@@ -84,18 +84,14 @@ public final class ListFindings {
     return lines(timestamps(/* signing= */ false));
   }
 
-  /**
-   * Returns all findings for a release that is about to be signed.
-   *
-   * @param force true if existing results will be replaced
-   */
-  List<String> beforeSigning(boolean force) throws IOException {
+  /** Returns all findings for a release that is about to be signed. */
+  List<String> beforeSigning() throws IOException {
     List<String> found = new ArrayList<>(rejections());
     found.addAll(linkedFolders());
     // A job that only collects may lack the files that are left out.
     if (!Files.exists(list.pending())) {
       found.addAll(unusedExceptions());
-      found.addAll(force ? List.of() : timestamps(/* signing= */ true));
+      found.addAll(timestamps(/* signing= */ true));
     }
     return lines(found);
   }
@@ -208,6 +204,11 @@ public final class ListFindings {
     if (taken.stream().noneMatch(pattern::matches)) {
       return List.of(list.at(pattern.line(), pattern + " selects no file: correct or remove it"));
     }
+    // A mistyped suffix of a program or package shows as a file that gets no signature inside.
+    if (list.rules().stream()
+        .anyMatch(rule -> rule.embeds() && rule.patterns().containsKey(pattern.typed()))) {
+      return List.of();
+    }
     return pattern.unusedAlternatives(taken).stream()
         .map(
             part ->
@@ -248,7 +249,7 @@ public final class ListFindings {
         found.add(
             list.at(
                 rule.line(),
-                "the time stamps in %s are kept: if you have changed 'timestamp-url', add --force"
+                "the time stamps in %s are kept: if you have changed 'timestamp-url', delete these results and add --force"
                     .formatted(firstFew(stamped))));
       }
     }

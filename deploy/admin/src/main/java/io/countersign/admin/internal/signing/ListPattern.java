@@ -89,6 +89,16 @@ final class ListPattern {
         .toList();
   }
 
+  String typed() {
+    return typed;
+  }
+
+  /** Returns true if the pattern selects the file, and would not under another suffix. */
+  boolean namesSuffixOf(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return matches(file) && !matches(file.resolveSibling(name.replaceFirst("\\.[^.]*$", ".other")));
+  }
+
   int line() {
     return line;
   }

@@ -114,24 +114,30 @@ public final class ListSigning {
 
   private Result sign(Duration wait) throws IOException, InterruptedException {
     String after = previousRound();
+    List<ReleaseRequests.Part> parts = new ArrayList<>();
+    files
+        .byKey()
+        .forEach((key, items) -> parts.add(part(items, time -> jobs.prepare(items, time))));
+    ReleaseRequests.Plan plan = plan(parts, after, options, "batch");
+    if (ReleaseRequests.dropFailed(session.access(), plan)) {
+      say("the release that was asked for before has ended unsigned, and is dropped");
+    }
+    ListedJobs.requireCollectable(files.list());
     Optional<Result> finished = finished(after);
     if (finished.isPresent()) {
       return finished.get();
     }
+    jobs.requireBeforeAsking();
     VerifiedEvidence.requireAvailable(session);
     if (!Files.exists(files.list().pending()) && (force || !hasReceipt(after))) {
       jobs.requireAskable();
     }
     List<OutputFile> receipts = files.list().receipt().outputs();
-    List<ReleaseRequests.Part> parts = new ArrayList<>();
     files
         .byKey()
         .forEach(
-            (key, items) -> {
-              say("key " + key + ": checking " + items.size() + " to be signed");
-              parts.add(part(items, time -> jobs.prepare(items, time)));
-            });
-    ReleaseRequests release = open(parts, after, options, "batch");
+            (key, items) -> say("key " + key + ": checking " + items.size() + " to be signed"));
+    ReleaseRequests release = ReleaseRequests.open(session.access(), plan);
     if (!release.isResumed() && !files.list().signedPaths()) {
       throw new AdminException(
           Reason.LOCAL,
@@ -186,9 +192,14 @@ public final class ListSigning {
             || receipt.equals(receipt(id, after, UnaryOperator.identity())));
   }
 
-  /** Returns the release that an earlier run has collected, if all of it still verifies. */
+  /**
+   * Returns the release that an earlier run has collected, if all of it still verifies. Force signs
+   * such a release again only to add time stamps.
+   */
   private Optional<Result> finished(String after) throws IOException, InterruptedException {
-    if (force || Files.exists(files.list().pending()) || !hasReceipt(after)) {
+    if (Files.exists(files.list().pending())
+        || !hasReceipt(after)
+        || (force && jobs.lacksTimestamps())) {
       return Optional.empty();
     }
     String id = files.list().receipt().release(files.list());
@@ -215,12 +226,10 @@ public final class ListSigning {
         items.get(0).rule().key(), () -> jobs.digests(items), preparation);
   }
 
-  private ReleaseRequests open(
-      List<ReleaseRequests.Part> parts, String after, SigningOptions terms, String prefix)
-      throws IOException, InterruptedException {
+  private ReleaseRequests.Plan plan(
+      List<ReleaseRequests.Part> parts, String after, SigningOptions terms, String prefix) {
     Path folder = Path.of(OutputFile.derived(files.list().pending().toString()));
-    return ReleaseRequests.open(
-        session.access(), new ReleaseRequests.Plan(parts, after, terms, folder, prefix));
+    return new ReleaseRequests.Plan(parts, after, terms, folder, prefix);
   }
 
   /** Waits for every batch's approval, and only then has any entry signed. */
@@ -233,6 +242,9 @@ public final class ListSigning {
             key -> new RequestProgress(line -> say("key " + key + ": " + line.strip())));
     Optional<Reply> obstacle =
         replies.stream().filter(one -> !one.isDone()).min(Comparator.comparing(ListSigning::rank));
+    if (obstacle.isEmpty()) {
+      jobs.requireBeforeWriting();
+    }
     List<BatchState> states = new ArrayList<>();
     for (int i = 0; i < replies.size(); i++) {
       ReleaseRequests.Asked batch = release.batches().get(i);
@@ -364,8 +376,8 @@ public final class ListSigning {
             .filter(some -> !some.isEmpty())
             .toList();
     SigningRequest asked = first.batches().get(0).request().request();
-    ReleaseRequests second =
-        open(
+    ReleaseRequests.Plan plan =
+        plan(
             items.stream()
                 .map(some -> part(some, time -> some.stream().map(this::comment).toList()))
                 .toList(),
@@ -374,6 +386,7 @@ public final class ListSigning {
                 .withNote(asked.note())
                 .withValidity(Duration.ofSeconds(asked.notAfter() - asked.notBefore())),
             "comments");
+    ReleaseRequests second = ReleaseRequests.open(session.access(), plan);
     List<BatchState> batches = round(second, items, end);
     if (hasEnded()) {
       second.forget();

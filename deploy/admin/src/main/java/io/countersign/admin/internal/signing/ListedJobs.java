@@ -14,11 +14,9 @@ import io.countersign.client.internal.BatchItems;
 import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.Prepared;
-import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.format.FormatOptions;
-import io.countersign.client.internal.formats.FormatSigning;
+import io.countersign.client.internal.formats.FormatSigner;
 import io.countersign.client.internal.formats.RawSubject;
-import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.deploy.client.Document;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.FileSubject;
@@ -39,9 +37,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -62,10 +62,9 @@ final class ListedJobs {
   private final ListedFiles files;
   private final ListFindings findings;
   private final Map<ListedFiles.Item, FileJob> jobs = new HashMap<>();
-  private final Map<SigningList.Rule, Signer> signers = new HashMap<>();
+  private final Map<SigningList.Rule, FormatSigner> signers = new HashMap<>();
+  private final Map<SigningList.Rule, ListedFiles.Item> firstOfEachSigner = new LinkedHashMap<>();
   private final Set<Optional<String>> authorities = new HashSet<>();
-
-  private record Signer(FileFormat format, SigningKey key) {}
 
   @FunctionalInterface
   private interface Step {
@@ -88,10 +87,8 @@ final class ListedJobs {
                   "a list needs requests that describe their files, which this ring does not take yet: upgrade and start all of its nodes"));
     }
     try {
-      requireCollectable(files.list());
       findings = new ListFindings(files);
-      findings.beforeSigning(force).forEach(session.listener()::progress);
-      findings.missedEmbedding(hasCodeSigningKey()).forEach(session.listener()::progress);
+      findings.beforeSigning().forEach(session.listener()::progress);
     } catch (IOException e) {
       throw new AdminException(Reason.LOCAL, files.list().about(Causes.of(e)));
     }
@@ -101,7 +98,7 @@ final class ListedJobs {
   }
 
   /** Names the ways to go on with a waiting release that was asked for without paths. */
-  private static void requireCollectable(SigningList list) throws IOException {
+  static void requireCollectable(SigningList list) throws IOException {
     boolean withoutPaths =
         PendingFile.read(list.pending().resolve("batch-1")).stream()
             .flatMap(file -> file.items().stream())
@@ -124,15 +121,39 @@ final class ListedJobs {
         .anyMatch(limits -> limits.group() == FormatGroup.CMS);
   }
 
-  /** Refuses a new release that cannot be whole, or that {@code verify --list} must reject. */
-  void requireAskable() {
+  /** Refuses a new release that cannot be whole, or that a verifier must reject. */
+  void requireAskable() throws IOException {
     if (files.unmatched().isPresent()) {
       throw files.unmatched().get();
     }
-    List<String> certain = findings.certainRejections();
+    List<String> certain = new ArrayList<>(findings.certainRejections());
+    certain.addAll(findings.missedEmbedding(hasCodeSigningKey()));
     if (!certain.isEmpty()) {
       throw new AdminException(Reason.LOCAL, "nobody is asked: " + String.join("; ", certain));
     }
+  }
+
+  /** Returns true if a result lacks the time stamp that its rule asks for. */
+  boolean lacksTimestamps() throws IOException {
+    return findings.lacksTimestamps();
+  }
+
+  /** As {@link FormatSigner#requireBeforeAsking}, for every rule. */
+  void requireBeforeAsking() throws InterruptedException {
+    for (ListedFiles.Item item : firstOfEachSigner.values()) {
+      at(item, () -> signer(item).requireBeforeAsking(session.listener()::progress));
+    }
+  }
+
+  /** As {@link FormatSigner#requireBeforeWriting}, for every rule. */
+  void requireBeforeWriting() throws InterruptedException {
+    for (ListedFiles.Item item : firstOfEachSigner.values()) {
+      at(item, () -> signer(item).requireBeforeWriting());
+    }
+  }
+
+  private FormatSigner signer(ListedFiles.Item item) {
+    return Objects.requireNonNull(signers.get(item.rule()));
   }
 
   /** As {@link FileJob#retryUntil}, for every file. */
@@ -209,28 +230,21 @@ final class ListedJobs {
       }
       return new RawJob(session, rule.key(), name, bytes, target).rereading(source);
     }
-    Signer signer = signers.get(rule);
-    if (signer == null) {
-      signer = signer(rule, rule.format().get().withAlgorithm(algorithm));
-      signers.put(rule, signer);
+    if (firstOfEachSigner.putIfAbsent(rule, item) == null) {
+      FileFormat format = rule.format().get().withAlgorithm(algorithm);
+      if (rule.certificate().isPresent()) {
+        format = format.withCertificates(rule.certificate().get());
+      }
+      signers.put(
+          rule, new FormatSigner(session.access(), rule.key(), format, InstantSource.system()));
     }
     return new FormatJob(
         session,
         name,
-        new FormatSigning(signer.format(), signer.key(), item.input(), Instant.now()),
+        signer(item),
+        item.input(),
         target,
         /* first= */ authorities.add(rule.option(FormatOptions.TIMESTAMP_URL)));
-  }
-
-  private Signer signer(SigningList.Rule rule, FileFormat format)
-      throws IOException, InterruptedException {
-    KeyCertificates certificates = new KeyCertificates(session.access());
-    certificates
-        .warning(rule.key(), format.name(), Instant.now())
-        .ifPresent(session.listener()::progress);
-    return new Signer(
-        rule.certificate().isPresent() ? format.withCertificates(rule.certificate().get()) : format,
-        certificates.forFormat(rule.key(), format.name()));
   }
 
   /** Returns the bytes to be signed, after checking that their key would sign them. */

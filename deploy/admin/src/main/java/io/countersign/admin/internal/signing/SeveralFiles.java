@@ -225,12 +225,12 @@ public final class SeveralFiles {
               key,
               JobSigning.pendingFile(first),
               this::subject,
+              options.note(),
               this::prepare,
               entries -> Batches.uncheckedRequest(session.access(), key, entries, options));
     } catch (FormatException e) {
       throw withName(e);
     }
-    pending.requireNote(options.note());
     if (pending.items().size() != jobs.size()) {
       throw new AdminException(
           Reason.INTEGRITY, "the .pending file is for other files: delete it to ask again");

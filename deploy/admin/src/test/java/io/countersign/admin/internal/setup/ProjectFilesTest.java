@@ -119,12 +119,12 @@ class ProjectFilesTest {
   @Test
   void theListSignsProgramsInsideWhateverTheCaseOfTheirNames() throws IOException {
     Path dist = Files.createDirectories(folder.resolve("dist"));
-    for (String name : List.of("SETUP.EXE", "b.Exe", "c.exe", "d.txt")) {
+    for (String name : List.of("SETUP.EXE", "b.Exe", "c.dll", "e.MSI", "d.txt")) {
       Files.writeString(dist.resolve(name), name);
     }
     assertThat(ListedFiles.of(list(List.of("authenticode", "openpgp"), dist)).all())
         .map(item -> item.result().getFileName().toString())
-        .containsExactlyInAnyOrder("SETUP.EXE", "b.Exe", "c.exe", "d.txt.asc");
+        .containsExactlyInAnyOrder("SETUP.EXE", "b.Exe", "c.dll", "e.MSI", "d.txt.asc");
   }
 
   private SigningList list(List<String> formats, Path dist) throws IOException {

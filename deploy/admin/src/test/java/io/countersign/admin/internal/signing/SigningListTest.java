@@ -185,7 +185,7 @@ class SigningListTest {
           files = a.rpm, except = b.rpm                | line 3: 'b.rpm' selects no file
           """)
   void aLikelyMistakeGivesOneWarning(String settings, String words) throws IOException {
-    assertThat(findings("{ key = a, " + settings + " }").beforeSigning(false))
+    assertThat(findings("{ key = a, " + settings + " }").beforeSigning())
         .filteredOn(line -> line.startsWith("warning: "))
         .singleElement()
         .asString()
@@ -195,8 +195,7 @@ class SigningListTest {
   @Test
   void unsignedFilesAreCounted() throws IOException {
     assertThat(
-            findings("{ files = \"**/*.rpm\", key = a } ], except = [ x/y/b.rpm")
-                .beforeSigning(false))
+            findings("{ files = \"**/*.rpm\", key = a } ], except = [ x/y/b.rpm").beforeSigning())
         .satisfiesExactly(
             line -> assertThat(line).contains("no rule takes 2 files", ".hidden.rpm", "app.tar"),
             line -> assertThat(line).contains("leaves out 1 file", "b.rpm"));
@@ -339,10 +338,20 @@ class SigningListTest {
     assertThat(findings(detached + inside).missedEmbedding(false))
         .singleElement()
         .asString()
-        .contains("warning: ", "SETUP.EXE", "core.Dll", "left.sys")
+        .contains("SETUP.EXE", "core.Dll", "left.sys")
         .doesNotContain("a.exe", "vendor.dll", "text.dll");
-    assertThat(findings(detached).missedEmbedding(false)).isEmpty();
-    assertThat(findings(detached).missedEmbedding(true)).hasSize(1);
+    assertThat(findings(detached).missedEmbedding(false))
+        .singleElement()
+        .asString()
+        .contains("SETUP.EXE", "core.Dll", "vendor.dll")
+        .doesNotContain("a.exe", "left.sys");
+    String bySuffix = "{ files = \"*.{EXE,Dll,dll}\", key = a }";
+    assertThat(findings(bySuffix).missedEmbedding(false)).isEmpty();
+    assertThat(findings(bySuffix).missedEmbedding(true))
+        .singleElement()
+        .asString()
+        .contains("a.exe", "left.sys")
+        .doesNotContain("core.Dll");
   }
 
   @Test

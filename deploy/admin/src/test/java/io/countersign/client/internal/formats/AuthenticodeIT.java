@@ -168,8 +168,7 @@ class AuthenticodeIT {
   }
 
   @Test
-  void aProgramThatEndsInAnArchiveGetsANotice() throws IOException {
-    assertThat(prepare(FORMAT, program()).state()).doesNotContainKey(Prepared.NOTICE);
+  void aProgramThatEndsInAnArchiveIsRefused() throws IOException {
     for (int comment : List.of(0, 65_535)) {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       out.write(sample("app.exe"));
@@ -177,7 +176,7 @@ class AuthenticodeIT {
         zip.putNextEntry(new ZipEntry("App.class"));
         zip.setComment("c".repeat(comment));
       }
-      assertThat(prepare(FORMAT, file(out.toByteArray())).state(Prepared.NOTICE)).contains("JAR");
+      rejects(INPUT, "ends in a ZIP or JAR", () -> prepare(FORMAT, file(out.toByteArray())));
       out.write(1);
       assertThat(prepare(FORMAT, file(out.toByteArray())).state())
           .doesNotContainKey(Prepared.NOTICE);

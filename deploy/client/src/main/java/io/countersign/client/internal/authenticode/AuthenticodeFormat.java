@@ -10,6 +10,7 @@ import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.SignerChain;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -19,8 +20,6 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PublicKey;
-import java.security.cert.CertificateParsingException;
-import java.security.cert.X509Certificate;
 import java.security.interfaces.RSAPublicKey;
 import java.util.HashMap;
 import java.util.List;
@@ -31,7 +30,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.bouncycastle.asn1.ASN1Sequence;
 import org.bouncycastle.asn1.cms.ContentInfo;
-import org.bouncycastle.asn1.x509.KeyPurposeId;
 
 /**
  * The format {@code sign --as authenticode}, which writes a signed copy of a Windows or UEFI
@@ -112,11 +110,16 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
     try (FileBytes file = new FileBytes(input)) {
       Binary binary = Binary.of(file);
       if (binary.type() != Binary.Type.UEFI) {
-        requireCodeSigning(options.chain().get(0));
+        new SignerChain(options.chain()).requireCodeSigning();
       } else if (options.algorithm() != SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256) {
         throw file.refused("is a UEFI binary, and shim takes only SHA-256", "leave --hash out");
       }
       checkEarlierSignatures(binary, file, options);
+      if (binary.type() != Binary.Type.MSI && HiddenZip.isAtEnd(file)) {
+        throw file.refused(
+            "ends in a ZIP or JAR, which 'java -jar' and other strict readers cannot open once a signature follows it",
+            "ship the archive beside the program. If the program still runs with a byte appended, sign that copy");
+      }
       List<String> notices = binary.notices();
       if (!notices.isEmpty()) {
         state.put(Prepared.NOTICE, String.join(". ", notices));
@@ -125,19 +128,6 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
     Derived derived = derive(input, options.terms(options.withoutTimestamp().parameters()));
     state.putAll(derived.parameters());
     return derived.prepared(options.key().purposeFor("cms")).withState(state);
-  }
-
-  private static void requireCodeSigning(X509Certificate own) {
-    List<String> purposes;
-    try {
-      purposes = own.getExtendedKeyUsage();
-    } catch (CertificateParsingException malformed) {
-      purposes = List.of();
-    }
-    if (purposes != null && !purposes.contains(KeyPurposeId.id_kp_codeSigning.getId())) {
-      throw new FormatException(
-          "the certificate's extended key usage lacks codeSigning: get a certificate for code signing");
-    }
   }
 
   private static void checkEarlierSignatures(Binary binary, FileBytes file, FormatOptions options)

@@ -130,16 +130,10 @@ final class PeImage implements Binary {
 
   @Override
   public List<String> notices() throws IOException {
-    List<String> notices = new ArrayList<>();
-    if (contentEnd == file.size() && file.u32(directory + Integer.BYTES) != 0) {
-      notices.add(
-          "its header lists a signature that the file no longer has, and the new one replaces that entry. If you did not edit the file, check that it is not cut");
-    }
-    if (HiddenZip.isAtEnd(file)) {
-      notices.add(
-          "WARNING: it ends in a ZIP or JAR. The signature will follow that, so 'java -jar' and other strict readers will not open the signed copy. Try the copy before you publish it, or ship the archive beside the program");
-    }
-    return notices;
+    return contentEnd == file.size() && file.u32(directory + Integer.BYTES) != 0
+        ? List.of(
+            "its header lists a signature that the file no longer has, and the new one replaces that entry. If you did not edit the file, check that it is not cut")
+        : List.of();
   }
 
   /**

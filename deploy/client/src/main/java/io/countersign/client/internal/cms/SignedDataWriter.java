@@ -2,6 +2,7 @@ package io.countersign.client.internal.cms;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.SignerChain;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -47,6 +48,7 @@ public final class SignedDataWriter {
           format + " needs the key's certificate: give --certificate CHAIN.pem");
     }
     options.requireCurrentCertificate();
+    new SignerChain(options.chain()).requireSigning();
     options.chain().forEach(SignedDataWriter::structure);
     options.parameter(FormatOptions.TIMESTAMP_URL).ifPresent(AuthorityUrl::parse);
   }

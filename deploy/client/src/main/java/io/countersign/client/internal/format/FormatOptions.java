@@ -61,18 +61,9 @@ public record FormatOptions(
     return new FormatOptions(key, algorithm, chain, time, rest);
   }
 
-  /** Refuses a certificate of the key that is not valid at the signing time. */
+  /** Refuses a certificate of the key or of an issuer that is not valid at the signing time. */
   public void requireCurrentCertificate() {
-    if (chain.isEmpty()) {
-      return;
-    }
-    Instant from = chain.get(0).getNotBefore().toInstant();
-    Instant until = chain.get(0).getNotAfter().toInstant();
-    if (time.isBefore(from) || time.isAfter(until)) {
-      throw new FormatException(
-          "the certificate is valid from %s until %s, so not now: give a current one"
-              .formatted(from, until));
-    }
+    new SignerChain(chain).requireValidAt(time);
   }
 
   /** Refuses an Ed25519 key on behalf of a format that needs RSA. */

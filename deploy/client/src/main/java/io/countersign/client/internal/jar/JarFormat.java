@@ -10,6 +10,7 @@ import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FoundSignature;
 import io.countersign.client.internal.format.SignatureFormat;
+import io.countersign.client.internal.format.SignerChain;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.format.WithEvidence;
 import io.countersign.protocol.internal.text.Causes;
@@ -86,6 +87,7 @@ public final class JarFormat implements SignatureFormat, WithEvidence {
     options.requireRsa("jar", "use jarsigner with the JCA provider");
     options.refusePss("a JAR that every Java version accepts");
     SignedDataWriter.check("a signed JAR", options);
+    new SignerChain(options.chain()).requireCodeSigning();
     requireUsable(options.chain().get(0));
     try (Archive archive = Archive.open(input, false)) {
       if (archive.isSigned()) {
@@ -109,14 +111,8 @@ public final class JarFormat implements SignatureFormat, WithEvidence {
     }
   }
 
-  /** Java takes a JAR for unsigned if its signer's certificate fails one of these checks. */
+  /** Java takes a JAR for unsigned if its signer's certificate fails this check. */
   private static void requireUsable(X509Certificate own) {
-    boolean[] usage = own.getKeyUsage();
-    if (usage != null && !usage[0] && !usage[1]) {
-      throw new FormatException(
-          "the certificate's key usage lacks digitalSignature, so Java would take the JAR for"
-              + " unsigned: get a certificate for code signing");
-    }
     if (own.hasUnsupportedCriticalExtension()) {
       throw new FormatException(
           "the certificate has a critical extension that Java does not know, so it would take the"

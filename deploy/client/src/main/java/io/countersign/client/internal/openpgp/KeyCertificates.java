@@ -185,27 +185,40 @@ public record KeyCertificates(RingAccess access) {
     }
   }
 
-  /** Returns a warning if the key's certificate makes verifiers of this format reject it. */
-  public Optional<String> warning(String name, String format, Instant now)
-      throws InterruptedException {
-    return (isOpenPgp(format) ? ifAvailable(name) : Optional.<Octets>empty())
-        .flatMap(certificate -> warning(access.key(name), certificate, now));
+  /**
+   * Refuses a key whose signatures OpenPGP verifiers would reject.
+   *
+   * @param certificate the key's, if it has one
+   */
+  public static void requireInForce(SigningKey signer, Optional<Octets> certificate, Instant now) {
+    Optional<OpenPgpCertificate.Key> key = certificate.map(file -> placeOf(signer, file));
+    Optional<String> why =
+        key.flatMap(one -> one.lapse(now))
+            .or(() -> key.filter(one -> !one.signs()).map(one -> "is not for signing"));
+    if (why.isPresent()) {
+      throw new FormatException(
+          "OpenPGP key %s %s, so verifiers would reject its signatures: use another key, or see 'countersign key openpgp --help'"
+              .formatted(signer.name(), why.get()));
+    }
+    Instant start =
+        certificate
+            .map(file -> holding(signer, file).primary().created())
+            .filter(signer.created()::isBefore)
+            .orElse(signer.created());
+    if (Postdating.isFuture(start, now)) {
+      throw new FormatException(
+          "OpenPGP key %s is dated %s, and verifiers reject its signatures until then: set this machine's clock if it is behind, or use another key"
+              .formatted(signer.name(), start));
+    }
   }
 
-  private static Optional<String> warning(SigningKey signer, Octets certificate, Instant now) {
-    OpenPgpCertificate.Key key = placeOf(signer, certificate);
-    return (key.signs() ? key.lapse(now) : Optional.of("may only certify keys"))
-        .map(
-            why ->
-                "warning: OpenPGP key %s %s, so verifiers will reject the signature"
-                    .formatted(signer.name(), why))
-        .or(
-            () ->
-                new Sha1Signatures(holding(signer, certificate))
-                    .warnings(key).stream().findFirst());
+  /** Returns a warning if the key's certificate relies on SHA-1, which some verifiers reject. */
+  public static Optional<String> warning(SigningKey key, Octets certificate) {
+    return new Sha1Signatures(holding(key, certificate))
+        .warnings(placeOf(key, certificate)).stream().findFirst();
   }
 
-  private static boolean isOpenPgp(String format) {
+  public static boolean isOpenPgp(String format) {
     return FormatGroup.OPENPGP.formats().stream().anyMatch(format::equalsIgnoreCase);
   }
 
@@ -287,7 +300,8 @@ public record KeyCertificates(RingAccess access) {
     DurableFiles.move(temporary, file);
   }
 
-  private static Path file(Path directory, PublicKey key) {
+  /** Returns the place of a requester's copy of a key's certificate. */
+  public static Path file(Path directory, PublicKey key) {
     return directory.resolve("openpgp-" + Octets.of(key.getEncoded()).sha256().hex() + ".pgp");
   }
 

@@ -52,7 +52,7 @@ record FileSignatures(VerifiedRecords records, FormatKeys keys) {
     try {
       FormatOptions options =
           options(ring, posted.text("key"), algorithm(posted), time, posted, call);
-      keys.requireInForce(options.key(), posted.text("format"), options.time(), call);
+      keys.requireInForce(ring, options, posted.text("format"), options.time(), call);
       return Reply.json(input(posted, options));
     } catch (FormatException e) {
       throw refused(String.valueOf(e.getMessage()));
@@ -64,12 +64,10 @@ record FileSignatures(VerifiedRecords records, FormatKeys keys) {
     Posted posted = Posted.of(call.body().read());
     SigningRequest request = SignedRequest.again(posted.text("request"));
     try {
-      return Reply.json(
-          file(
-              posted,
-              request,
-              options(
-                  ring, request.key(), request.algorithm(), request.notBefore(), posted, call)));
+      FormatOptions options =
+          options(ring, request.key(), request.algorithm(), request.notBefore(), posted, call);
+      keys.requireInForce(ring, options, posted.text("format"), Instant.now(), call);
+      return Reply.json(file(posted, request, options));
     } catch (FormatException e) {
       throw refused(String.valueOf(e.getMessage()));
     }

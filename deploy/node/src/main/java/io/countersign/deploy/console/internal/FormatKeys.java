@@ -2,6 +2,8 @@ package io.countersign.deploy.console.internal;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.format.FormatOptions;
+import io.countersign.client.internal.format.SignerChain;
 import io.countersign.client.internal.formats.KeyFacts;
 import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.deploy.web.internal.Refusal;
@@ -36,23 +38,20 @@ record FormatKeys(CaCalls.Database database) {
   }
 
   /**
-   * Checks that an OpenPGP key is neither expired nor revoked. Does nothing for other formats.
+   * Checks that the key and its certificates are neither expired nor revoked.
    *
-   * @throws FormatException if OpenPGP verifiers would reject a signature of that time
+   * @throws FormatException if verifiers would reject a signature of that time
    */
-  void requireInForce(SigningKey key, String format, Instant time, WebRoute.Call caller)
+  void requireInForce(
+      Ring ring, FormatOptions options, String format, Instant time, WebRoute.Call caller)
       throws InterruptedException {
-    if (!format.equals("openpgp")) {
-      return;
+    if (format.equals("openpgp")) {
+      KeyCertificates.requireInForce(
+          options.key(), certificate(options.key().name(), caller), time);
     }
-    Optional<String> lapse =
-        certificate(key.name(), caller)
-            .flatMap(stored -> KeyCertificates.placeOf(key, stored).lapse(time));
-    if (lapse.isPresent()) {
-      throw new FormatException(
-          "the OpenPGP key of %s %s: choose another key, or tell an administrator"
-              .formatted(key.name(), lapse.get()));
-    }
+    SignerChain chain = new SignerChain(options.chain());
+    chain.requireValidAt(time);
+    chain.requireUnrevoked(ring, ca -> fetch(ca, "crl", caller), time);
   }
 
   /**
@@ -74,9 +73,14 @@ record FormatKeys(CaCalls.Database database) {
 
   private Optional<Octets> certificate(String key, WebRoute.Call caller)
       throws InterruptedException {
+    return fetch(key, "openpgp", caller)
+        .map(answer -> Json.readIgnoringUnknown("api", answer, Stored.class).certificate());
+  }
+
+  private Optional<byte[]> fetch(String key, String resource, WebRoute.Call caller)
+      throws InterruptedException {
     try {
-      byte[] answer = database.get("/v1/keys/" + key + "/openpgp", caller);
-      return Optional.of(Json.readIgnoringUnknown("api", answer, Stored.class).certificate());
+      return Optional.of(database.get("/v1/keys/" + key + "/" + resource, caller));
     } catch (Refusal e) {
       if (e.status() == NOT_FOUND) {
         return Optional.empty();

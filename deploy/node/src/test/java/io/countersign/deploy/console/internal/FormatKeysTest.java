@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.deploy.web.internal.Refusal;
@@ -92,9 +93,16 @@ class FormatKeysTest {
         new FormatKeys((path, call) -> Json.write(Map.of("certificate", Octets.of(file))));
     Instant later = Instant.parse("2022-01-01T00:00:00Z");
 
-    keys.requireInForce(key, "openpgp", subkey.created(), CALL);
-    keys.requireInForce(key, "cms", later, CALL);
-    assertThatThrownBy(() -> keys.requireInForce(key, "openpgp", later, CALL))
+    FormatOptions options =
+        new FormatOptions(
+            key, SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, List.of(), later, Map.of());
+
+    keys.requireInForce(MADE.ring(), options, "openpgp", subkey.created(), CALL);
+    Instant early = subkey.created().minusSeconds(60);
+    assertThatThrownBy(() -> keys.requireInForce(MADE.ring(), options, "openpgp", early, CALL))
+        .hasMessageContaining("is dated");
+    keys.requireInForce(MADE.ring(), options, "cms", later, CALL);
+    assertThatThrownBy(() -> keys.requireInForce(MADE.ring(), options, "openpgp", later, CALL))
         .hasMessageContaining("expired at 2021-01-01");
   }
 

@@ -2,10 +2,10 @@ package io.countersign.admin.internal.hosts.survey;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.client.ClientException;
-import io.countersign.client.ca.internal.CrlAnswer;
 import io.countersign.client.ca.internal.DeviceCrls;
 import io.countersign.client.ca.internal.acme.ValidatorReports;
 import io.countersign.client.internal.Coordinators;
+import io.countersign.client.internal.CrlAnswer;
 import io.countersign.client.internal.Deadline;
 import io.countersign.coordinator.internal.assessment.facts.AcmeServerReport;
 import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts;

@@ -11,15 +11,15 @@ import io.countersign.admin.internal.signing.JobSigning;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.Reply;
-import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.formats.FormatSigner;
 import io.countersign.client.internal.formats.FormatSigning;
-import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.internal.text.Printable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -39,7 +39,6 @@ public final class GpgSigning {
   private final SigningSession session;
   private final GpgCall call;
   private final Consumer<String> status;
-  private final KeyCertificates certificates;
 
   /**
    * @param status gets gpg's status lines, without their prefix
@@ -48,7 +47,6 @@ public final class GpgSigning {
     this.session = session;
     this.call = call;
     this.status = status;
-    certificates = new KeyCertificates(session.access());
   }
 
   /**
@@ -72,11 +70,10 @@ public final class GpgSigning {
       throw e;
     }
     status.accept("KEY_CONSIDERED " + key.primary() + " 0");
-    certificates
-        .warning(key.name(), call.format().name(), Instant.now())
-        .ifPresent(session.listener()::progress);
-    SigningKey identity = certificates.identity(key.name());
-    boolean rsa = KeyType.of(identity.publicKey()).signsDigest();
+    FormatSigner signer =
+        new FormatSigner(session.access(), key.name(), call.format(), InstantSource.system());
+    signer.requireBeforeAsking(session.listener()::progress);
+    boolean rsa = KeyType.of(session.key(key.name())).signsDigest();
     if (!rsa && !call.hash().orElse("SHA512").equals("SHA512")) {
       session
           .listener()
@@ -88,14 +85,13 @@ public final class GpgSigning {
         input.renameCopy(
             PipedNames.of(input.path(), call.inputName(), Path.of("")).orElse(call.input().name()));
       }
-      FormatSigning signing =
-          new FormatSigning(call.format(), identity, input.path(), Instant.now());
       status.accept("BEGIN_SIGNING H" + hash);
       String kind =
           (call.isClear() ? "C %d %d 01" : "D %d %d 00").formatted(rsa ? RSA : EDDSA, hash);
       Job job =
           new Job(
-              signing,
+              signer,
+              signer.signing(input.path()),
               target.signature(),
               time ->
                   status.accept(
@@ -106,7 +102,8 @@ public final class GpgSigning {
     }
   }
 
-  private record Job(FormatSigning signing, OutputFile output, Consumer<Instant> written)
+  private record Job(
+      FormatSigner signer, FormatSigning signing, OutputFile output, Consumer<Instant> written)
       implements JobSigning.Job {
     @Override
     public Map<String, String> subject() throws IOException {
@@ -120,6 +117,7 @@ public final class GpgSigning {
 
     @Override
     public void attach(Prepared prepared, Reply signed) throws IOException, InterruptedException {
+      signer.requireBeforeWriting();
       output.writeStaged(file -> signing.attach(prepared, signed.signatures(), file));
       written.accept(prepared.time());
     }

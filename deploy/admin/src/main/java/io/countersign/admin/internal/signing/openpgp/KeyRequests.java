@@ -108,12 +108,12 @@ public record KeyRequests(SigningSession session, SigningOptions options, Durati
             key,
             Optional.of(file),
             () -> inputs,
+            options.note(),
             preparation,
             items ->
                 items.size() == 1
                     ? access.request(key, items.get(0), options)
                     : Batches.request(access, key, items, options));
-    pending.requireNote(options.note());
     Reply reply =
         new SigningOperation(
                 pending,

@@ -23,11 +23,9 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Deadline;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Reply;
-import io.countersign.client.internal.SigningKey;
-import io.countersign.client.internal.formats.FormatSigning;
+import io.countersign.client.internal.formats.FormatSigner;
 import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.client.internal.minisign.MinisignFormat;
-import io.countersign.client.internal.openpgp.KeyCertificates;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.admin.ExpiryNotice;
@@ -50,7 +48,7 @@ import io.countersign.protocol.internal.policy.SigningRule;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -155,7 +153,8 @@ public final class SignCommand implements PlainCommand {
 
   @Option(
       names = "--force",
-      description = "Replace an existing signature file that has different content.")
+      description =
+          "Replace an existing signature file that has different content. A finished list is not signed again.")
   private boolean force;
 
   @Option(
@@ -243,32 +242,29 @@ public final class SignCommand implements PlainCommand {
       }
       Ring.KeySet keySet = chooseKey(session, group);
       algorithm = fitted(algorithm, keySet);
-      SigningKey signer = signer(session, format.map(FileFormat::name).orElse(""));
+      Optional<FormatSigner> signer = signer(session, format);
       if (sources.size() > 1) {
         List<FileJob> jobs = new ArrayList<>();
         for (int i = 0; i < sources.size(); i++) {
           DocumentSource one = sources.get(i);
           jobs.add(
-              format.isPresent()
+              signer.isPresent()
                   ? new FormatJob(
-                      session,
-                      one.argument(),
-                      new FormatSigning(format.get(), signer, one.path(), Instant.now()),
-                      targets.get(i),
-                      i == 0)
+                      session, one.argument(), signer.get(), one.path(), targets.get(i), i == 0)
                   : rawJob(session, keySet, one, algorithm, targets.get(i)));
         }
         return SeveralFilesReport.print(
             new SeveralFiles(session, key, jobs, signing, request.waitTime()).sign(),
             options.json());
       }
-      if (format.isEmpty()) {
+      if (signer.isEmpty()) {
         return signOne(session, rawJob(session, keySet, source, algorithm, targets.get(0)));
       }
       try (InputFile input = InputFile.of(source)) {
-        FormatSigning one = new FormatSigning(format.get(), signer, input.path(), Instant.now());
         return signOne(
-            session, new FormatJob(session, source.argument(), one, targets.get(0), true));
+            session,
+            new FormatJob(
+                session, source.argument(), signer.get(), input.path(), targets.get(0), true));
       }
     }
   }
@@ -305,11 +301,15 @@ public final class SignCommand implements PlainCommand {
     }
   }
 
-  private SigningKey signer(SigningSession session, String format)
+  private Optional<FormatSigner> signer(SigningSession session, Optional<FileFormat> format)
       throws IOException, InterruptedException {
-    KeyCertificates certificates = new KeyCertificates(session.access());
-    certificates.warning(key, format, Instant.now()).ifPresent(Console::say);
-    return certificates.forFormat(key, format);
+    if (format.isEmpty()) {
+      return Optional.empty();
+    }
+    FormatSigner signer =
+        new FormatSigner(session.access(), key, format.get(), InstantSource.system());
+    signer.requireBeforeAsking(Console::say);
+    return Optional.of(signer);
   }
 
   private String keyOfJob(Ring ring, FormatGroup group) {

@@ -1,4 +1,4 @@
-package io.countersign.client.ca.internal;
+package io.countersign.client.internal;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.countersign.protocol.thresholdrsa.Octets;
