@@ -60,23 +60,6 @@ start_team() {
   for person in ada bo cy; do as $person 0 inbox; done
 }
 
-# with_approvals COMMAND...: repeats the command while it waits, and Bo and Cy approve what it asks. COPY names their copy of its files.
-with_approvals() {
-  local got person id
-  for _ in $(seq 12); do
-    "$@" --wait 3 >"$work/asked" 2>&1 && return 0 || got=$?
-    [[ $got == [45] ]] || break
-    for person in bo cy; do
-      as $person 0 inbox
-      for id in $(sed -n 's/^\([0-9a-f]\{64\}\)  open .*/\1/p' "$work/said" | tac); do
-        # The approval of another batch of its release may have ended it.
-        (as $person 0 approve "$id" ${COPY:+--document "$COPY"} --yes) || true
-      done
-    done
-  done
-  fail "exit $got: $*: $(cat "$work/asked")"
-}
-
 set_up() { with_approvals "$countersign" ring ceremony table ring.conf --card ada.card --pin-file ada.pin --seat operator; }
 
 make_inputs() {

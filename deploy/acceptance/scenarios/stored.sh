@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # The rings that the releases stored start under this build after a weekend. One of release 0.1.0 is then switched off for three
 # years, reshared, and handed over to people. No release needs to be built.
-steps=(database weekend years-later resharing conversion release-0.2.0 release-0.3.0 release-0.4.0 release-0.5.0 release-0.6.0 release-0.7.0)
+steps=(database weekend years-later resharing conversion release-0.2.0 release-0.3.0 release-0.4.0 release-0.5.0 release-0.6.0 release-0.7.0 release-0.8.0)
 # shellcheck source=deploy/acceptance/scenarios/unsealing.sh
 . "$scenarios/unsealing.sh"
 people=$work/people
