@@ -1,7 +1,9 @@
 # shellcheck shell=bash disable=SC2034,SC2154
-# A ring of release 0.7.0 grows to three coordinators in the middle of a CI job's release. Its coordinators are then moved, replaced and
+# A ring of the latest release grows to three coordinators in the middle of a CI job's release. Its coordinators are then moved, replaced and
 # updated while it signs. It needs that release built.
 steps=(released growth majority membership update)
+# shellcheck source=deploy/acceptance/library/releases.sh
+. "$scenarios/../library/releases.sh"
 people=$work/people
 approvers='ada bo'
 

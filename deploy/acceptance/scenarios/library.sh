@@ -50,11 +50,11 @@ tarball() { compgen -G "$root/deploy/target/countersign-*.tar.gz" || fail "there
 
 # --- Commands
 
-# product_path [CHECKOUT]: the class path that its launcher uses. Release 0.2.0 has the lab's jar in lib.
+# product_path [CHECKOUT]: the class path that its launcher uses.
 product_path() {
   local target=${1:-$root}/deploy/target
   local main=("$target"/deploy-*[0-9T].jar)
-  printf '%s\n' "${main[-1]}" "$target"/lib/*.jar | grep -v /deploy-lab- | paste -sd:
+  printf '%s\n' "${main[-1]}" "$target"/lib/*.jar | paste -sd:
 }
 stop_command_server() {
   [ ! -f "$work/commands/pid" ] || kill -9 "$(cat "$work/commands/pid")" 2>/dev/null || true
@@ -471,8 +471,6 @@ approved() {
 finished() {
   local end=$((SECONDS + limit))
   until approve_open && tells 0 '' cs "$@" --wait 3; do
-    # Release 0.2.0 is refused if the coordinator applies its record while the command runs.
-    [[ $got != 3 || $LAUNCHER == "$countersign" ]] || ! grep -q ring-record:sequence said || got=4
     [[ $got == [45] && $SECONDS -lt $end ]] || fail "exit $got: $*: $(excerpt said)"
   done
   cp said finished

@@ -2,7 +2,7 @@
 # A guarded 2-of-3 trial ring, whose machines approve everything: formats, the CA and tools; then changes to its nodes and devices;
 # last the loss of logs, of devices and of the whole machine.
 steps=(
-  ring released-clients signing api evidence load clocks stopped terminals
+  ring signing api evidence load clocks stopped terminals
   keys formats openpgp tools ca large-crl limits batches purposes
   ed25519 ssh nodes tenant locks boundary promised admin-key rehearsal
   rollback backup standby acme whole-machine coordinators

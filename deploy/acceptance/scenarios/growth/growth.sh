@@ -21,7 +21,7 @@ for _ in 1 2 3 4 5; do
   eventually all_ready
 done
 says 0 'coordinator second: lacks coordinator.tokens' cs status
-says 0 'third .*stands by' "$(release 0.7.0)" status
+says 0 'third .*stands by' "$(release "$latest")" status
 
 says 0 'connection file lacks coordinators second, third' at bo inbox
 COLD=1 ci_job sign --list signing.conf --wait "$limit" >job.log 2>&1 &

@@ -1,6 +1,6 @@
 # shellcheck shell=bash disable=SC2154
-# The release makes the ring, and one of two people approves a job's files. Its coordinator cannot get company yet.
-use_build "$(release 0.7.0)"
+# The release makes the ring, and one of two people approves a job's files.
+use_build "$(release "$latest")"
 new_cards ada bo cy
 cheapen ada bo
 must cs up --one-process --bits 2048 --devices 3 --threshold 2 --heartbeat-sources 1 --people "$people/ada.enrol,$people/bo.enrol,$people/cy.enrol" --wait 600
@@ -18,4 +18,3 @@ must at ada approve "$batch" --document "$PWD/dist" --yes
 cp -a . "$work/release"
 
 use_build "$countersign"
-says 5 'coordinator runs a release that cannot replicate' cs node add second third --local --role coordinator

@@ -1,20 +1,15 @@
 # shellcheck shell=bash disable=SC2154
 # The release makes all of it.
-use_build "$(release "$version")"
+use_build "$(release "$latest")"
 remember 'approvers=ada bo'
 new_cards ada bo cy
 cheapen ada bo
 shape=(--bits 2048 --devices 3 --threshold 2 --heartbeat-sources 1 --people "$people/ada.enrol,$people/bo.enrol,$people/cy.enrol")
-if [ "$version" = 0.2.0 ]; then
-  up=(up)
-  must cs up "${shape[@]}" --wait 600
-else
-  # The update moves nodes of both kinds: with a process of their own, and inside the supervisor.
-  up=(up --one-process)
-  JAVA_TOOL_OPTIONS=$COUNTERSIGN_CLIENT_OPTS must "$LAUNCHER" ring create "${shape[@]}"
-  own_process amber cobalt coordinator
-  must cs "${up[@]}" --wait 600
-fi
+# The update moves nodes of both kinds: with a process of their own, and inside the supervisor.
+up=(up --one-process)
+JAVA_TOOL_OPTIONS=$COUNTERSIGN_CLIENT_OPTS must "$LAUNCHER" ring create "${shape[@]}"
+own_process amber cobalt coordinator
+must cs "${up[@]}" --wait 600
 share_connection
 keep_public_key
 
@@ -41,10 +36,5 @@ approved backup amber --custodians ada,bo,cy --need 2 -o "$work/usb"
 approved grant --count 500 --valid 1d
 must cs sign "$work/invoice" --grant --evidence
 
-# This build's client works with the released ring, or says why that cannot take a note.
-noted=("$countersign" sign "$(document)" --note 'Release 2.4' --wait 0)
-if [ "$version" = 0.2.0 ]; then
-  says '[1-9]' 'upgrade first, or leave the note out' "${noted[@]}"
-else
-  says '[45]' 'is accepted' "${noted[@]}"
-fi
+# This build's client works with the released ring.
+says '[45]' 'is accepted' "$countersign" sign "$(document)" --note 'Release 2.4' --wait 0

@@ -16,8 +16,6 @@
  * <p>The node accepts messages only from coordinators and trusts nothing that they claim: a card
  * signs only what the node has verified. Every approval is synced to the audit log before it is
  * sent (I7), and a repeated request gets the same bytes, even after a restart (I6).
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.agent;

@@ -10,8 +10,6 @@
  * health}, {@code event}, {@code combine}, {@code request} (the state machine, with its transition
  * table in {@code RequestCore}), {@code status}, {@code token}, {@code notice}, {@code node} and
  * {@code entity}.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.coordinator;

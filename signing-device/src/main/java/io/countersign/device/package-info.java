@@ -34,8 +34,6 @@
  * package-private access to the vault is the secrecy boundary. The rest is in {@code
  * io.countersign.device.internal}. Dealing is in {@code io.countersign.device.ceremony}, and the
  * mathematics in docs/cryptography.md.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.device;

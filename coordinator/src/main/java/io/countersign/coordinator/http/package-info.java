@@ -1,8 +1,6 @@
 /**
  * The released way to run the coordinator's HTTP API inside another program. {@code HttpApi} adapts
  * the routes to Akka HTTP's types, and no node uses it.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.coordinator.http;

@@ -9,8 +9,6 @@
  * io.countersign.coordinator.journal.JournalFile} does the work and knows nothing of Akka; {@link
  * io.countersign.coordinator.journal.JournalStore} is the interface to the disk.
  *
- * <p>Kept for compatibility, and not part of the supported API.
- *
  * <h2>Format, version 1</h2>
  *
  * File {@code events.journal}; all numbers big-endian. It begins with 16 bytes: "CSGNJRNL", version

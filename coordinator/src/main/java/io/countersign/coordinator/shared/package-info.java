@@ -9,8 +9,6 @@
  *   <li>{@link SharedRecords}: the configuration records after number 0
  *   <li>{@link DocumentCleaner}: removes the documents of ended requests
  * </ul>
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.coordinator.shared;

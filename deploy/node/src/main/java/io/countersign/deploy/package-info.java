@@ -1,8 +1,6 @@
 /**
  * The entry point and logging of the {@code countersign} program. Its subpackages are spread over
  * the modules client, node, cli and lab; {@code docs/develop/architecture.md} has the map.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy;

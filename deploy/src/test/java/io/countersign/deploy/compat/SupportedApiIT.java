@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Type;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,10 +29,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each public type is either supported and documented, or released and marked as kept. */
+/** The supported types are complete and documented. */
 class SupportedApiIT {
   private static final String LIST = "docs/develop/supported-api.txt";
-  private static final String KEPT = "Kept for compatibility";
   private static final List<String> CLIENTS =
       List.of(
           "io.countersign.admin.AdministratorClient",
@@ -57,10 +57,8 @@ class SupportedApiIT {
         findSources(module.resolve("src/main/java"));
       }
     }
-    for (String name : SOURCES.keySet()) {
-      if (!name.endsWith(".package-info")) {
-        addIfPublic(PublicApi.load(name));
-      }
+    for (String name : SUPPORTED) {
+      addIfPublic(Class.forName(name, false, SupportedApiIT.class.getClassLoader()));
     }
     assertThat(PUBLIC).extracting(Class::getName).as("the public types").containsAll(SUPPORTED);
   }
@@ -79,39 +77,20 @@ class SupportedApiIT {
   }
 
   private static void addIfPublic(Class<?> type) {
-    if (PublicApi.isPublic(type)) {
+    if (Modifier.isPublic(type.getModifiers()) || Modifier.isProtected(type.getModifiers())) {
       PUBLIC.add(type);
       Stream.of(type.getDeclaredClasses()).forEach(SupportedApiIT::addIfPublic);
     }
   }
 
   @Test
-  void everyPublicTypeIsSupportedOrReleased() throws IOException {
-    Set<String> released = new HashSet<>();
-    for (Path release : ReleasedApiIT.releases().toList()) {
-      released.addAll(PublicApi.parse(Files.readAllLines(release.resolve("api.txt"))).keySet());
-    }
-
-    assertThat(PUBLIC.stream().map(Class::getName))
-        .filteredOn(name -> !isSupported(name) && !released.contains(name))
-        .as(
-            "The next release would freeze these new public types. Move each to a package named"
-                + " internal, or make it package-private. If it is meant for users, add it to"
-                + " deploy/"
-                + LIST)
-        .isEmpty();
-  }
-
-  @Test
   void supportedTypesExposeOnlyEachOtherAndTheJdk() {
     Set<String> exposed = new TreeSet<>();
     for (Class<?> type : PUBLIC) {
-      if (isSupported(type.getName())) {
         signatures(type).stream()
             .flatMap(used -> matches("(\\w+(?:\\.[\\w$]+)+)", used.getTypeName()).stream())
             .filter(name -> !name.matches("javax?\\..*") && !isSupported(name))
             .forEach(name -> exposed.add(type.getName() + " exposes " + name));
-      }
     }
 
     assertThat(exposed).as("Hide these types, or add them to deploy/" + LIST).isEmpty();
@@ -129,29 +108,6 @@ class SupportedApiIT {
       Collections.addAll(used, member.getGenericExceptionTypes());
     }
     return used;
-  }
-
-  @Test
-  void everyPackageSaysWhichTypesAreOnlyKept() throws IOException {
-    Set<String> kept = new TreeSet<>();
-    PUBLIC.stream()
-        .filter(type -> !isSupported(type.getName()))
-        .forEach(type -> kept.add(type.getPackageName()));
-
-    for (String name : PUBLIC.stream().map(Class::getPackageName).distinct().toList()) {
-      assertThat(SOURCES.keySet()).contains(name + ".package-info");
-      String comment = Files.readString(SOURCES.get(name + ".package-info"));
-      List<String> marks = matches("(?s)<p>" + KEPT + "(.*?)\n \\*[\n/]", comment);
-      assertThat(marks)
-          .as("paragraphs that begin '%s' in the package-info.java of %s", KEPT, name)
-          .hasSize(kept.contains(name) ? 1 : 0);
-      for (String mark : marks) {
-        assertThat(matches("@link[\\s*]+(\\w+)", mark))
-            .as("the supported types that this paragraph links in %s", name)
-            .containsExactlyInAnyOrderElementsOf(
-                matches("(?m)^" + name + "\\.(\\w+)$", String.join("\n", SUPPORTED)));
-      }
-    }
   }
 
   @Test

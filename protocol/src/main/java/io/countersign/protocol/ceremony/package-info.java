@@ -17,8 +17,6 @@
  *
  * <p>Nothing here uses a clock, disk or network. The parties' state machines are in {@code
  * io.countersign.device.ceremony}.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.protocol.ceremony;

@@ -19,8 +19,6 @@
  * <p>Classes named {@code Openssl*} implement these with libcrypto, and {@code Heap*} are the
  * fallbacks on the Java heap. {@code Libcrypto*} are the JNA bindings; {@code Native*}, {@code
  * Bignum} and {@code SecureBuffer} wrap them.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.protocol.engine;

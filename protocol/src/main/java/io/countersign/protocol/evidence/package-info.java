@@ -25,7 +25,7 @@
  * as they are and never re-serialized for verification. Unknown header parameters, unknown or
  * duplicate fields and unknown versions are rejected.
  *
- * <p>Kept for compatibility, and not part of the supported API, except for {@link FileSubject} and
+ * <p>Of these types, the supported API has only {@link FileSubject} and
  * {@link Seen}.
  */
 @NullMarked

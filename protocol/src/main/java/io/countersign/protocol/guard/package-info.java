@@ -10,8 +10,6 @@
  *       SatelliteResponder}. {@link SatelliteBook} applies each operator's {@link SatelliteOrder}.
  *   <li>Datagram layouts: {@code HeartbeatFormat} and {@code SatelliteFormat}.
  * </ul>
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.protocol.guard;

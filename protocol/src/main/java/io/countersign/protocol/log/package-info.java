@@ -13,8 +13,6 @@
  *   <li>{@link Restoration} marks a log that was restored from a backup.
  * </ul>
  *
- * <p>Kept for compatibility, and not part of the supported API.
- *
  * <h2>Format, version 1</h2>
  *
  * One hash chain runs through the segments {@code log-000001.jsonl, log-000002.jsonl, ...}. Each

@@ -6,8 +6,6 @@
  * <p>{@link EvidenceFile} is the file format, {@link EvidenceCheck} runs the checks, and {@link
  * Findings} is the result. The file's source need not be trusted: everything in it is signed, and
  * record 0 is pinned by a fingerprint that must come from elsewhere. See docs/sign/evidence.md.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.protocol.offline;

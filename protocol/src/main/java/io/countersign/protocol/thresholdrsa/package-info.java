@@ -29,7 +29,7 @@
  * package-private access. {@code FrostRecords} and the released {@link PublicRecord} call each
  * other, and it shares the package-private {@code RecordCheck} with RSA.
  *
- * <p>Kept for compatibility, and not part of the supported API, except for {@link Octets}, {@link
+ * <p>Of these types, the supported API has only {@link Octets}, {@link
  * SignatureAlgorithm} and {@link EncodedMessage}.
  */
 @NullMarked

@@ -18,8 +18,6 @@
  * class name. Sizes are checked before parsing, and nothing is decompressed. Votes, partial
  * signatures, approvals and requests also carry their own signatures, because they serve as
  * evidence.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.protocol.wire;

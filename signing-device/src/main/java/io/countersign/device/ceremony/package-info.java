@@ -12,8 +12,6 @@
  * </ul>
  *
  * <p>The messages are in {@code io.countersign.protocol.ceremony}.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.device.ceremony;

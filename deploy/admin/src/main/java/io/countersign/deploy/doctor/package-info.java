@@ -5,8 +5,6 @@
  *
  * <p>{@link RingCheck} is the entry point. It runs {@code MachineCheck}, a {@code NodeCheck} for
  * each node and {@code ServiceCheck}, and returns a tree of {@link Diagnosis}.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.doctor;

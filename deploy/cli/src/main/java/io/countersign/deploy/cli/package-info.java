@@ -5,8 +5,6 @@
  *
  * <p>Everyday commands are verbs; operator commands are {@code noun verb}. Standard output carries
  * only the result, and progress and errors go to standard error.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.cli;

@@ -5,8 +5,6 @@
  * <p>{@code RingTls} creates engines from a party's {@code TlsKeys} and a {@code PeerPolicy};
  * {@code PinnedTrust} checks the peer. {@code SelfSigned} generates keys. {@code AnyServer} and
  * {@code UnjudgedTls} skip certificate checks, for exchanges that are authenticated by other means.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.tls;

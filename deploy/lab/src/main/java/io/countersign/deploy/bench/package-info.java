@@ -12,8 +12,6 @@
  *       ProcessCosts} reads CPU and memory use.
  *   <li>{@code Row}, {@code Distribution} and {@code LoadPicture} present the results.
  * </ul>
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.bench;

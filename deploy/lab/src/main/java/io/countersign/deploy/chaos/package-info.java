@@ -13,8 +13,6 @@
  *   <li>{@code MemberChanges}, {@code ShareChanges} and {@code Restores} are the faults that the
  *       {@code Operator} brings about with the product's commands.
  * </ul>
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.chaos;

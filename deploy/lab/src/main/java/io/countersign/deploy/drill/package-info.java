@@ -11,8 +11,6 @@
  *   <li>{@code LoadDrill} queues thousands of requests.
  *   <li>{@code TimingDrill} looks for a timing leak of the share.
  * </ul>
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.drill;

@@ -13,8 +13,6 @@
  *   <li>{@code QuorumChecker} checks approvals; {@code Crypto} and {@code OpenSsl} verify
  *       signatures.
  * </ul>
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.judge;

@@ -8,8 +8,6 @@
  * parts are in the internal packages, each of which uses only earlier ones: {@code runtime}, {@code
  * storage}, {@code fixture}, {@code site}, {@code fault}, {@code people}, {@code reshare}, {@code
  * life}.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.simulate;

@@ -3,8 +3,6 @@
  * entry point. It lists the directory with {@link LogFolder}, and compares the log with other
  * nodes' checkpoints in {@code WitnessCheck}, which yields {@link Contradictions}. See {@code
  * docs/reference/audit-log.md}.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.audit;

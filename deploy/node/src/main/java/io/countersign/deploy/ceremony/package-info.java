@@ -15,8 +15,6 @@
  *   <li>Files: {@link CeremonyFolder} while it runs, {@link Records} and {@link TranscriptFile}
  *       afterwards.
  * </ul>
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.ceremony;

@@ -12,8 +12,6 @@
  *   <li>Joining and rejoining: {@code Seeds}, {@code Presence}, {@code RejoinPolicy}.
  *   <li>Removing unreachable members: {@code CoordinatorDowning}, {@code DowningActor}.
  * </ul>
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.cluster;

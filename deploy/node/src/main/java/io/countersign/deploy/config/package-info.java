@@ -10,8 +10,6 @@
  *   <li>{@code HoconFields} parses values strictly; {@link Problems} collects errors and checks
  *       file permissions.
  * </ul>
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.config;

@@ -9,8 +9,6 @@
  * </ul>
  *
  * <p>The guard's decisions are made in the signing-device module. See docs/setup/heartbeats.md.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.guard;

@@ -7,8 +7,6 @@
  *
  * <p>Secrets: the whole private key. Byte arrays are wiped, but the parsers' copies and BigIntegers
  * cannot be, so only a short-lived process reads such a file.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.keyfile;

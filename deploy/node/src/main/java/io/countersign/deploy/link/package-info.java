@@ -5,8 +5,6 @@
  * <p>{@link io.countersign.deploy.link.LinkServer} is the device's end and {@link
  * io.countersign.deploy.link.LinkClient} the message server's. {@code LinkCodec} defines the
  * frames.
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.link;

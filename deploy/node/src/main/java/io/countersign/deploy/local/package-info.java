@@ -11,8 +11,6 @@
  *       NodeProcess} with a {@link JavaCommand}.
  *   <li>Drills: {@link ThrowAwayRing}.
  * </ul>
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.local;

@@ -14,8 +14,6 @@
  *   <li>{@link io.countersign.deploy.node.Failures} maps errors to a {@link
  *       io.countersign.deploy.node.NodeExit}.
  * </ul>
- *
- * <p>Kept for compatibility, and not part of the supported API.
  */
 @NullMarked
 package io.countersign.deploy.node;
