@@ -6,7 +6,7 @@
 
   <groupId>io.countersign</groupId>
   <artifactId>countersign</artifactId>
-  <version>0.8.0-SNAPSHOT</version>
+  <version>0.9.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Countersign</name>
   <description>Threshold multi-step RSA signing: a key that exists nowhere</description>

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.countersign</groupId>
     <artifactId>countersign</artifactId>
-    <version>0.8.0-SNAPSHOT</version>
+    <version>0.9.0-SNAPSHOT</version>
   </parent>
   <artifactId>signing-device</artifactId>
   <name>Countersign: signing device</name>

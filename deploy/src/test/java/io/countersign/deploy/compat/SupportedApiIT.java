@@ -15,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -87,10 +86,10 @@ class SupportedApiIT {
   void supportedTypesExposeOnlyEachOtherAndTheJdk() {
     Set<String> exposed = new TreeSet<>();
     for (Class<?> type : PUBLIC) {
-        signatures(type).stream()
-            .flatMap(used -> matches("(\\w+(?:\\.[\\w$]+)+)", used.getTypeName()).stream())
-            .filter(name -> !name.matches("javax?\\..*") && !isSupported(name))
-            .forEach(name -> exposed.add(type.getName() + " exposes " + name));
+      signatures(type).stream()
+          .flatMap(used -> matches("(\\w+(?:\\.[\\w$]+)+)", used.getTypeName()).stream())
+          .filter(name -> !name.matches("javax?\\..*") && !isSupported(name))
+          .forEach(name -> exposed.add(type.getName() + " exposes " + name));
     }
 
     assertThat(exposed).as("Hide these types, or add them to deploy/" + LIST).isEmpty();

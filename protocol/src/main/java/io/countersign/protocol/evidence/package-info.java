@@ -25,8 +25,7 @@
  * as they are and never re-serialized for verification. Unknown header parameters, unknown or
  * duplicate fields and unknown versions are rejected.
  *
- * <p>Of these types, the supported API has only {@link FileSubject} and
- * {@link Seen}.
+ * <p>Of these types, the supported API has only {@link FileSubject} and {@link Seen}.
  */
 @NullMarked
 package io.countersign.protocol.evidence;

@@ -29,8 +29,8 @@
  * package-private access. {@code FrostRecords} and the released {@link PublicRecord} call each
  * other, and it shares the package-private {@code RecordCheck} with RSA.
  *
- * <p>Of these types, the supported API has only {@link Octets}, {@link
- * SignatureAlgorithm} and {@link EncodedMessage}.
+ * <p>Of these types, the supported API has only {@link Octets}, {@link SignatureAlgorithm} and
+ * {@link EncodedMessage}.
  */
 @NullMarked
 package io.countersign.protocol.thresholdrsa;
