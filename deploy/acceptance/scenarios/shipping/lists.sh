@@ -51,10 +51,13 @@ sign = [ { files = app.exe, as = authenticode, key = main, certificate = "$work/
 END
 says 1 'nobody is asked: .*app.exe.sig will not fit' cs sign --list stale.conf --force --wait "$limit"
 
-# An input that differs from the approved one only where its format signs nothing is not accepted.
+# A further file is not accepted, nor is an input that differs from the approved one only where its format signs nothing.
 sed -i 's/, { files = app.exe, key = main }//' stale.conf
+rm -rf signed
 must cs sign --list stale.conf --force --wait "$limit"
-says 0 'does not cover' cs verify --list stale.conf
+says 0 'is whole' cs verify --list stale.conf
+cp programs/app.exe signed/setup.exe
+says 6 'does not cover signed/setup.exe' cs verify --list stale.conf
 cp signed/app.exe programs
 says 6 'app.exe lacks the SHA-256' cs verify --list stale.conf
 

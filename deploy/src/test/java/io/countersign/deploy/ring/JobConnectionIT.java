@@ -108,6 +108,7 @@ class JobConnectionIT {
       String record =
           new TestPeople(served.made).take(ring, PartyChanges.replace(ring, lost.request()));
       answers.put("/v1/records/2", Map.of("record", record));
+      answers.put("/v1/formats", Map.of("subjects", true));
       answers.put("/v1/requests/1/evidence", Map.of());
       Files.writeString(folder.resolve("token"), issuer.token(ring, Instant.now(), Map.of()));
       ring.accept(InterimCoordinator.of(ring, interim));

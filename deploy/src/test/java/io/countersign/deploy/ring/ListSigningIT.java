@@ -27,6 +27,7 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
 import io.countersign.client.internal.ReleaseRequests;
 import io.countersign.client.internal.Reply;
+import io.countersign.coordinator.internal.request.SubjectMark;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
@@ -88,6 +89,7 @@ class ListSigningIT {
                   WHOLE_FILES.addAndGet(request.getUri().query().get("known").isEmpty() ? 1 : 0);
                   return api.to(ignoresKnown ? request.withUri(path) : request);
                 });
+    Files.createFile(SubjectMark.in(Files.createDirectories(home.resolve("journal"))));
   }
 
   @AfterAll
@@ -255,7 +257,8 @@ class ListSigningIT {
     for (String part : List.of("a", "b")) {
       Files.createDirectories(folder.resolve(part));
       write(part + "/" + part + ".txt", part);
-      String settings = "one-evidence-file = true, from = \"DIR/" + part + "\"";
+      String settings =
+          "one-evidence-file = true, except = \"**/*.sig\", from = \"DIR/" + part + "\"";
       lists.add(list(part + "/signing.conf", settings, "{ files = \"*.txt\", key = main }"));
       releases.add(sign(lists.get(lists.size() - 1)).release());
     }
@@ -505,7 +508,7 @@ class ListSigningIT {
       strings = {
         "key = mian, as = sigstore",
         "key = swa, as = sigstore",
-        "key = main, as = rpm",
+        "key = main, as = rpm, result = a.rpm",
         "key = main, as = dsse",
         "key = main, as = minisign",
         "key = main, as = cms, certificate = none.pem"

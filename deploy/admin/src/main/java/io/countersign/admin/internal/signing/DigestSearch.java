@@ -27,14 +27,14 @@ import java.util.zip.ZipException;
  * so it serves for checksum files, package indexes and attestations alike.
  */
 final class DigestSearch {
-  private static final Map<Integer, String> BY_HEX_LENGTH =
+  static final Map<Integer, String> BY_HEX_LENGTH =
       Map.of(32, "MD5", 40, "SHA-1", 56, "SHA-224", 64, "SHA-256", 96, "SHA-384", 128, "SHA-512");
   private static final Set<Integer> BASE64_LENGTHS = Set.of(43, 64, 86);
   private static final int SHORTEST_DIGEST = 32;
   private static final Pattern HEX = Pattern.compile("\\p{XDigit}{32,}+");
   private static final int LONGEST_WORD = 1 << 20;
-  private static final int MAX_BYTES = 64 << 20;
-  private static final int CHUNK_BYTES = 8192;
+  static final int MAX_BYTES = 64 << 20;
+  static final int CHUNK_BYTES = 8192;
 
   private final Collection<Path> files;
 
@@ -84,7 +84,7 @@ final class DigestSearch {
     return inWord(word.toString());
   }
 
-  private static boolean isText(byte[] head) {
+  static boolean isText(byte[] head) {
     boolean utf16 =
         head.length > 1 && Set.of("fffe", "feff").contains(HexFormat.of().formatHex(head, 0, 2));
     return utf16 || IntStream.range(0, head.length).allMatch(at -> head[at] != 0);

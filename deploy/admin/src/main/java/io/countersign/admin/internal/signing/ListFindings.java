@@ -33,7 +33,6 @@ public final class ListFindings {
   private final SigningList list;
   private final Map<SigningList.Rule, List<ListedFiles.Item>> byRule;
   private final UnlistedFiles unlisted;
-  private final UnlistedFiles unlistedResults;
   private final List<StaleFiles.Stale> stale;
 
   public ListFindings(ListedFiles files) throws IOException {
@@ -41,7 +40,6 @@ public final class ListFindings {
     list = files.list();
     byRule = grouped(files.all().stream(), ListedFiles.Item::rule);
     unlisted = UnlistedFiles.of(files);
-    unlistedResults = UnlistedFiles.amongResults(files);
     stale = new StaleFiles(files).among(unlisted.paths());
   }
 
@@ -81,13 +79,14 @@ public final class ListFindings {
 
   /** Returns the findings for a signed release, apart from the {@link #rejections}. */
   public List<String> warnings() throws IOException {
-    return lines(timestamps(/* signing= */ false));
+    return lines(List.of());
   }
 
   /** Returns all findings for a release that is about to be signed. */
   List<String> beforeSigning() throws IOException {
     List<String> found = new ArrayList<>(rejections());
     found.addAll(linkedFolders());
+    found.addAll(unlistedResultWarnings());
     // A job that only collects may lack the files that are left out.
     if (!Files.exists(list.pending())) {
       found.addAll(unusedExceptions());
@@ -98,11 +97,7 @@ public final class ListFindings {
 
   private List<String> lines(List<String> further) {
     return Stream.concat(
-            Stream.of(
-                    further,
-                    stale(StaleFiles.Severity.HARMLESS::equals),
-                    unusedPatterns(),
-                    unlistedResultWarnings())
+            Stream.of(further, stale(StaleFiles.Severity.HARMLESS::equals), unusedPatterns())
                 .flatMap(List::stream)
                 .map(WARNING::concat),
             unlistedCounts().stream())
@@ -137,12 +132,13 @@ public final class ListFindings {
                 "'" + list.to() + "'"));
   }
 
-  private List<String> unlistedResultWarnings() {
+  private List<String> unlistedResultWarnings() throws IOException {
+    UnlistedFiles unlistedResults = UnlistedFiles.amongResults(files);
     return unlistedResults.paths().isEmpty()
         ? List.of()
         : List.of(
             list.about(
-                "this release does not cover %s: remove from '%s' what you do not mean to publish"
+                "this release does not cover %s: remove that from '%s', unless a signed index or 'except' names it, or 'verify --list' will fail"
                     .formatted(firstFew(unlistedResults.paths(), MAX_NAMED), list.to())));
   }
 
@@ -184,14 +180,14 @@ public final class ListFindings {
 
   private List<String> unusedExceptions() throws IOException {
     ReleasePaths tree = new ReleasePaths();
+    List<Path> results =
+        UnlistedFiles.amongResults(files).paths().stream().map(list.to()::relativize).toList();
     List<String> found = new ArrayList<>();
     for (ListPattern pattern : exceptions()) {
+      Stream<Path> inputs = pattern.search(tree, /* withHidden= */ true).stream();
       found.addAll(
           unusedParts(
-              pattern,
-              pattern.search(tree, /* withHidden= */ true).stream()
-                  .map(list.from()::resolve)
-                  .toList()));
+              pattern, Stream.concat(inputs, results.stream()).map(list.from()::resolve).toList()));
     }
     return found;
   }

@@ -8,8 +8,6 @@ import io.countersign.admin.internal.file.SplitEvidence;
 import io.countersign.admin.internal.file.VerificationException;
 import io.countersign.admin.internal.file.VerificationException.Kind;
 import io.countersign.client.FormatException;
-import io.countersign.client.internal.format.SignatureFormat;
-import io.countersign.client.internal.formats.FormatSigning;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.client.internal.formats.RawSubject;
 import io.countersign.deploy.review.internal.SafeText;
@@ -40,7 +38,8 @@ import java.util.stream.Stream;
 /**
  * Carries out {@code verify --list}: verifies offline each signature that a {@link SigningList}
  * names, with its evidence of who approved it. It then checks that they form exactly one whole
- * release, so that no file was added, dropped, moved or taken from another release.
+ * release, so that no file was added, dropped, moved or taken from another release, and that
+ * nothing is there that nobody approved.
  *
  * @param ring identifies the ring that must have signed
  * @param demands what the user requires of the approvals
@@ -87,7 +86,10 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
     Result signed = signatures();
     ListFindings findings = new ListFindings(files);
     List<String> rejections = new ArrayList<>(findings.rejections());
-    rejections.addAll(unapprovedChanges(signed.files()));
+    if (signed.failure().isEmpty()) {
+      rejections.addAll(Wholeness.timeStamps(files));
+      rejections.addAll(Wholeness.otherFiles(this, signed));
+    }
     List<String> lines = Stream.concat(rejections.stream(), findings.warnings().stream()).toList();
     Optional<AdminException> failure = signed.failure();
     if (failure.isEmpty() && !rejections.isEmpty()) {
@@ -102,35 +104,6 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
         failure,
         lines,
         signed.evidence());
-  }
-
-  /** Names the files with good signatures that were changed where their format signs nothing. */
-  private List<String> unapprovedChanges(List<Checked> all) throws IOException {
-    List<String> found = new ArrayList<>();
-    for (Checked checked : all) {
-      ListedFiles.Item item = checked.item();
-      if (checked.verdict().failure().isPresent() || item.rule().format().isEmpty()) {
-        continue;
-      }
-      SignatureFormat format = FormatSigning.checked(item.rule().format().get());
-      boolean mayHoldUnapprovedBytes =
-          !format.coversEveryByte()
-              && request(checked).subject() != null
-              && !checked.verdict().fileConfirmed();
-      Optional<String> change =
-          mayHoldUnapprovedBytes
-              ? Optional.of(
-                  item.input()
-                      + " lacks the SHA-256 that was approved, so it and its result may hold bytes that nobody approved: restore it, or sign it again")
-              : format
-                  .addition(item.input(), item.result())
-                  .map(
-                      what ->
-                          "%s has %s, which nobody approved: restore it, or sign it again"
-                              .formatted(item.result(), what));
-      change.ifPresent(what -> found.add(files.list().at(item.rule().line(), what)));
-    }
-    return found;
   }
 
   private static SigningRequest request(Checked good) {
@@ -249,6 +222,7 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
         SigningRequest request = verdict.evidence().orElseThrow().findings().request();
         requireAsListed(item, request);
         requireDirectory(item, request);
+        Wholeness.requireNothingElse(item, verdict, records.verify(evidence));
       }
       return verdict;
     } catch (AdminException e) {
@@ -408,9 +382,13 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
             .replace(SignedPath.composed(approved), approved);
   }
 
-  private static void require(boolean holds, Kind kind, String otherwise) {
+  static void require(boolean holds, Kind kind, String otherwise) {
     if (!holds) {
-      throw new VerificationException(kind, "NOT ACCEPTED: " + SafeText.line(otherwise));
+      throw rejected(kind, otherwise);
     }
+  }
+
+  static VerificationException rejected(Kind kind, String why) {
+    return new VerificationException(kind, "NOT ACCEPTED: " + SafeText.line(why));
   }
 }

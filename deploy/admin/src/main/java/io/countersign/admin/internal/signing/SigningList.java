@@ -86,6 +86,12 @@ public record SigningList(
     return Path.of(file + PendingFile.SUFFIX);
   }
 
+  /** Returns a copy that admits requests without paths. */
+  SigningList withoutPaths() {
+    return new SigningList(
+        file, from, to, evidence, consoles, after, false, oneEvidenceFile, except, rules);
+  }
+
   ListReceipt receipt() {
     return new ListReceipt(file, evidence);
   }

@@ -297,7 +297,7 @@ class SigningListTest {
   @Test
   void whatTheListDoesNotWriteIsNamedAmongTheResults() throws IOException {
     create("../out/x/a.rpm.sig", "../out/x/old.sig", "../out/extra.exe");
-    assertThat(findings("{ files = x/a.rpm, key = a }").warnings())
+    assertThat(findings("{ files = x/a.rpm, key = a }").beforeSigning())
         .filteredOn(line -> line.contains("does not cover"))
         .singleElement()
         .asString()

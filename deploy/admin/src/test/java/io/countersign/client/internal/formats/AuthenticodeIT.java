@@ -104,21 +104,6 @@ class AuthenticodeIT {
   }
 
   @Test
-  void anAdditionToTheCertificateTableIsNamed() throws IOException {
-    var format = FormatSigning.checked(FORMAT);
-    for (String name : SAMPLES) {
-      Path input = file(sample(name));
-      assertThat(format.addition(input, sign(FORMAT, KEY, input))).isEmpty();
-    }
-    Path input = program();
-    Path signed = sign(FORMAT, KEY, input);
-    assertThat(format.addition(input, signed)).isEmpty();
-    assertThat(
-            format.addition(input, sign(FORMAT.withOption("add-signature", "true"), KEY, signed)))
-        .contains("a further signature");
-  }
-
-  @Test
   void theSignedContentIsWhatJsignComputes() throws IOException {
     byte[] image = sample("boot.efi");
     Path unaligned = file(Arrays.copyOf(image, image.length + 3));

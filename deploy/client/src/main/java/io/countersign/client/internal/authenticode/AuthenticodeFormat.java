@@ -5,6 +5,7 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.client.internal.cms.SignedDataWriter;
+import io.countersign.client.internal.format.AttachedParts;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
@@ -198,7 +199,9 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
   public void attach(
       Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
       throws IOException {
-    try (StagedFile copy = StagedFile.beside(input)) {
+    // The input's directory may be read-only.
+    Path temporary = Path.of(System.getProperty("java.io.tmpdir"), "copy");
+    try (StagedFile copy = StagedFile.beside(temporary)) {
       attach(input, options, prepared, signature, copy.path());
       Files.copy(copy.path(), out);
     }
@@ -226,8 +229,9 @@ public final class AuthenticodeFormat implements SignatureFormat, WithEvidence {
   }
 
   @Override
-  public Optional<String> addition(Path input, Path signed) throws IOException {
-    return SignedBinary.addition(input, signed);
+  public AttachedParts attachedParts(Path result, FormatOptions given, Octets signature)
+      throws IOException {
+    return SignedBinary.attachedParts(result, given, signature);
   }
 
   @Override

@@ -1,8 +1,12 @@
 package io.countersign.client.internal.authenticode;
 
 import io.countersign.client.FormatException;
+import io.countersign.client.internal.cms.SignerParts;
+import io.countersign.client.internal.format.AttachedParts;
 import io.countersign.client.internal.format.DetachedSignatures;
+import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.protocol.internal.text.Printable;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -105,11 +109,12 @@ final class SignedBinary {
         : DetachedSignatures.changed();
   }
 
-  /** As {@link AuthenticodeFormat#addition}. Verifying has refused other data in the table. */
-  static Optional<String> addition(Path input, Path signed) throws IOException {
-    return signatures(signed).size() > signatures(input).size() + 1
-        ? Optional.of("a further signature")
-        : Optional.empty();
+  /** As {@link AuthenticodeFormat#attachedParts}. The newest signature is the last. */
+  static AttachedParts attachedParts(Path signed, FormatOptions given, Octets signature)
+      throws IOException {
+    List<ContentInfo> newestFirst = new ArrayList<>();
+    signatures(signed).forEach(one -> newestFirst.add(0, one.data().toASN1Structure()));
+    return SignerParts.of(newestFirst, Spc.TIME_STAMP, given, signature);
   }
 
   /** Returns a remark on data in an MSI's unused sectors, or the empty string. */

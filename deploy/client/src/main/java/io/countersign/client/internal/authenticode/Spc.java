@@ -147,8 +147,7 @@ final class Spc {
             ASN1Set.getInstance(attributes),
             SignedDataWriter.scheme(options.algorithm()),
             new DEROctetString(signature.toByteArray()),
-            SignedDataWriter.timeStamp(
-                options.parameter(FormatOptions.TIMESTAMP_URL), TIME_STAMP, signature));
+            SignedDataWriter.timeStamp(options, TIME_STAMP, signature));
     // PKCS#7 has version 1 where CMS would write 3.
     return new ContentInfo(
         CMSObjectIdentifiers.signedData,

@@ -4,6 +4,7 @@ import io.countersign.client.FormatException;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.AttachedParts;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
@@ -191,6 +192,12 @@ public final class CmsFormat implements FromDigest, WithEvidence, RebuiltInput {
     out.write(
         ("-----BEGIN PKCS7-----\n" + base64 + "\n-----END PKCS7-----\n")
             .getBytes(StandardCharsets.US_ASCII));
+  }
+
+  @Override
+  public AttachedParts attachedParts(Path result, FormatOptions given, Octets signature)
+      throws IOException {
+    return SignerParts.of(SignedDataReader.read(result), given, signature);
   }
 
   @Override

@@ -193,7 +193,7 @@ public final class SignedDataReader {
         .anyMatch(named -> !named.getPublicKeyData().equals(own.getPublicKeyData()));
   }
 
-  private static List<ContentInfo> parse(byte[] encoded) {
+  static List<ContentInfo> parse(byte[] encoded) {
     String text = isDer(encoded) ? "" : FormatText.of(encoded);
     List<String> blocks = PEM.matcher(text).results().map(one -> one.group(1)).toList();
     DetachedSignatures.requireAllRead(text, blocks.size());

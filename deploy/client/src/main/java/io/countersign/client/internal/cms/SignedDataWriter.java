@@ -10,6 +10,7 @@ import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
+import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import org.bouncycastle.asn1.ASN1Encoding;
@@ -35,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Assembles a detached SignedData around a signature that was made elsewhere. */
 public final class SignedDataWriter {
+  /** The parameter with a finished time stamp in base64, for a result that is rebuilt. */
+  static final String TIME_STAMP = "time-stamp";
+
   private SignedDataWriter() {}
 
   /**
@@ -67,7 +71,7 @@ public final class SignedDataWriter {
         scheme(options.algorithm()),
         signedAttributes,
         signature,
-        options.parameter(FormatOptions.TIMESTAMP_URL));
+        timeStamp(options, PKCSObjectIdentifiers.id_aa_signatureTimeStampToken, signature));
   }
 
   static byte[] write(
@@ -76,10 +80,8 @@ public final class SignedDataWriter {
       AlgorithmIdentifier scheme,
       @Nullable ASN1Set signedAttributes,
       Octets signature,
-      Optional<String> url)
+      @Nullable ASN1Set unsigned)
       throws IOException {
-    ASN1Set unsigned =
-        timeStamp(url, PKCSObjectIdentifiers.id_aa_signatureTimeStampToken, signature);
     SignerInfo signer =
         new SignerInfo(
             new SignerIdentifier(new IssuerAndSerialNumber(chain.get(0))),
@@ -113,13 +115,25 @@ public final class SignedDataWriter {
     return new ContentInfo(CMSObjectIdentifiers.signedData, bare).getEncoded(ASN1Encoding.DER);
   }
 
-  /** Returns the unsigned attributes that hold a signature's time stamp, or null without a URL. */
+  /**
+   * Returns the unsigned attributes that hold a signature's time stamp, or null if it gets none.
+   */
   public static @Nullable ASN1Set timeStamp(
+      FormatOptions options, ASN1ObjectIdentifier type, Octets signature) throws IOException {
+    Optional<String> finished = options.parameter(TIME_STAMP);
+    return finished.isPresent()
+        ? attribute(type, ContentInfo.getInstance(Base64.getDecoder().decode(finished.get())))
+        : timeStamp(options.parameter(FormatOptions.TIMESTAMP_URL), type, signature);
+  }
+
+  static @Nullable ASN1Set timeStamp(
       Optional<String> url, ASN1ObjectIdentifier type, Octets signature) throws IOException {
-    if (url.isEmpty()) {
-      return null;
-    }
-    ContentInfo token = new TimestampClient(url.get()).stamp(signature.toByteArray());
+    return url.isEmpty()
+        ? null
+        : attribute(type, new TimestampClient(url.get()).stamp(signature.toByteArray()));
+  }
+
+  private static ASN1Set attribute(ASN1ObjectIdentifier type, ContentInfo token) {
     return new DERSet(new Attribute(type, new DERSet(token)));
   }
 

@@ -12,7 +12,6 @@ import java.io.OutputStream;
 import java.math.BigInteger;
 import java.net.HttpURLConnection;
 import java.security.SecureRandom;
-import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -21,9 +20,6 @@ import java.util.Set;
 import javax.net.ssl.SSLException;
 import org.bouncycastle.asn1.cmp.PKIFailureInfo;
 import org.bouncycastle.asn1.cms.ContentInfo;
-import org.bouncycastle.cert.X509CertificateHolder;
-import org.bouncycastle.cms.SignerInformation;
-import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.tsp.TSPAlgorithms;
 import org.bouncycastle.tsp.TSPException;
 import org.bouncycastle.tsp.TimeStampRequest;
@@ -79,15 +75,8 @@ final class TimestampClient {
     }
     try {
       response.validate(request);
-      X509CertificateHolder certificate =
-          token.getCertificates().getMatches(null).stream()
-              .filter(token.getSID()::match)
-              .findFirst()
-              .orElseThrow(() -> new TSPException("it lacks the authority's certificate"));
-      SignerInformation signer = token.toCMSSignedData().getSignerInfos().iterator().next();
-      token.validate(SignerVerifiers.of(signer).build(certificate));
-      return token.toCMSSignedData().toASN1Structure();
-    } catch (TSPException | CertificateException | OperatorCreationException | RuntimeException e) {
+      return TimestampTokens.verified(token.toCMSSignedData().toASN1Structure(), bytes);
+    } catch (TSPException | RuntimeException e) {
       // Bouncy Castle reports a wrong structure with many unchecked types.
       throw lasting("its token is not valid (" + Printable.cause(e) + ")", OTHER_AUTHORITY);
     }

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.Certificate;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
@@ -41,13 +42,15 @@ public final class TrialSigner {
   public byte[] sign(byte[] content, Optional<String> timestampUrl) throws IOException {
     ContentSigner signer = signer();
     signer.getOutputStream().write(content);
+    Octets signature = Octets.of(signer.getSignature());
     return SignedDataWriter.write(
         List.of(certificate()),
         SignedDataWriter.hash("SHA-256"),
         signer.getAlgorithmIdentifier(),
         null,
-        Octets.of(signer.getSignature()),
-        timestampUrl);
+        signature,
+        SignedDataWriter.timeStamp(
+            timestampUrl, PKCSObjectIdentifiers.id_aa_signatureTimeStampToken, signature));
   }
 
   private Certificate certificate() {

@@ -51,11 +51,14 @@ public interface SignatureFormat {
   }
 
   /**
-   * Describes what a verified signed copy holds besides its input and one signature, in the places
-   * that the format leaves unsigned.
+   * Reads from a verified result what {@link #attach} needs to write it again.
+   *
+   * @param signature the ring's signature in it
+   * @throws FormatException if a part does not verify, with a clause whose subject is the result
    */
-  default Optional<String> addition(Path input, Path signed) throws IOException {
-    return Optional.empty();
+  default AttachedParts attachedParts(Path result, FormatOptions given, Octets signature)
+      throws IOException {
+    return AttachedParts.NONE;
   }
 
   /**

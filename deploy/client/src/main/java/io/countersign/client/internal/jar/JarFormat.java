@@ -5,7 +5,9 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.StagedFile;
 import io.countersign.client.internal.cms.SignedDataWriter;
+import io.countersign.client.internal.cms.SignerParts;
 import io.countersign.client.internal.cms.TrialSigner;
+import io.countersign.client.internal.format.AttachedParts;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.FormatOptions;
 import io.countersign.client.internal.format.FoundSignature;
@@ -244,8 +246,9 @@ public final class JarFormat implements SignatureFormat, WithEvidence {
   }
 
   @Override
-  public Optional<String> addition(Path input, Path signed) throws IOException {
-    return JarVerifier.addition(input, signed);
+  public AttachedParts attachedParts(Path result, FormatOptions given, Octets signature)
+      throws IOException {
+    return SignerParts.of(JarVerifier.newestBlock(result), given, signature);
   }
 
   @Override

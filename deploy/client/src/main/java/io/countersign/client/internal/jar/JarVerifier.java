@@ -8,8 +8,6 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.CodeSigner;
 import java.security.PublicKey;
@@ -27,9 +25,6 @@ import java.util.regex.Pattern;
 final class JarVerifier {
   private static final String HASH = "SHA-256";
   private static final Pattern BLOCK_ENDING = Pattern.compile("(?i)\\.(RSA|DSA|EC)$");
-
-  private static final byte[] END_RECORD = {'P', 'K', 5, 6};
-  private static final int END_RECORD_BYTES = 22;
 
   private JarVerifier() {}
 
@@ -60,45 +55,14 @@ final class JarVerifier {
     }
   }
 
-  /** As {@link JarFormat#addition}. A JAR's signature covers no entry that is named like one. */
-  static Optional<String> addition(Path input, Path signed) throws IOException {
-    try (Archive before = Archive.open(input, false);
-        Archive after = Archive.open(signed, false)) {
-      List<String> added = new ArrayList<>();
-      for (JarEntry entry : after.entries()) {
-        if (!Archive.isManifest(entry) && !isIn(before, after, entry)) {
-          added.add(entry.getName());
-        }
-      }
-      // The new signature is the first pair of a signature file and its block.
-      added.stream()
-          .filter(name -> name.endsWith(".RSA"))
-          .map(name -> List.of(name, name.replaceFirst("RSA$", "SF")))
-          .filter(added::containsAll)
-          .findFirst()
-          .ifPresent(added::removeAll);
-      if (!added.isEmpty()) {
-        return Optional.of("the entry " + Name.printable(added.get(0)));
-      }
-      return Arrays.equals(before.comment(), after.comment())
-              && endsWithDirectory(signed, after.comment())
-          ? Optional.empty()
-          : Optional.of("further bytes at its end");
-    }
-  }
-
-  private static boolean isIn(Archive before, Archive after, JarEntry entry) throws IOException {
-    return before.hasExactly(entry.getName())
-        && (!Archive.isSignaturePart(entry)
-            || Arrays.equals(
-                after.bytes(entry), before.bytes(before.find(entry.getName()).orElseThrow())));
-  }
-
-  /** Returns true if a file ends with a ZIP's last record, which has this comment. */
-  private static boolean endsWithDirectory(Path zip, byte[] comment) throws IOException {
-    try (InputStream in = Files.newInputStream(zip)) {
-      in.skipNBytes(Files.size(zip) - comment.length - END_RECORD_BYTES);
-      return Arrays.equals(in.readNBytes(END_RECORD.length), END_RECORD);
+  /** Returns the first signature block, which is where a signed copy has its newest. */
+  static byte[] newestBlock(Path signed) throws IOException {
+    try (Archive archive = Archive.open(signed, false)) {
+      return archive.bytes(
+          archive.entries().stream()
+              .filter(entry -> Archive.isSignaturePart(entry) && entry.getName().endsWith(".RSA"))
+              .findFirst()
+              .orElseThrow(() -> new FormatException("has no signature block of the usual name")));
     }
   }
 

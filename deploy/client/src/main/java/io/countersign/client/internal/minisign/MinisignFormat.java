@@ -5,6 +5,7 @@ import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.PendingRequests;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
+import io.countersign.client.internal.format.AttachedParts;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
@@ -185,6 +186,16 @@ public final class MinisignFormat implements SignatureFormat, RebuiltInput {
                 base64(Arrays.copyOfRange(both, VALUE_BYTES, both.length)),
                 "")
             .getBytes(StandardCharsets.UTF_8));
+  }
+
+  @Override
+  public AttachedParts attachedParts(Path result, FormatOptions given, Octets signature)
+      throws IOException {
+    List<String> lines = lines(result);
+    return new AttachedParts(
+        List.of(),
+        Map.of(Prepared.COMMENT, lines.get(2).substring(TRUSTED.length())),
+        Octets.of(decoded(lines.get(3), VALUE_BYTES)));
   }
 
   @Override

@@ -103,7 +103,7 @@ public final class ClearSignedFormat extends DocumentSignature {
           FormatException.Kind.CHANGED, input + " changed while it was signed: restore it");
     }
     buffered.write('\n');
-    buffered.write(Armor.encode(trailer.signature(prepared.toBeSigned(), signature)));
+    buffered.write(armored(trailer.signature(prepared.toBeSigned(), signature), options));
     buffered.flush();
   }
 

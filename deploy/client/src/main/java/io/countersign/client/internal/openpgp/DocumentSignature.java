@@ -3,6 +3,7 @@ package io.countersign.client.internal.openpgp;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
+import io.countersign.client.internal.format.AttachedParts;
 import io.countersign.client.internal.format.Derived;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.format.FormatOptions;
@@ -21,6 +22,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.SequenceInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
@@ -42,6 +45,8 @@ import org.bouncycastle.openpgp.PGPSignature;
  * request's name does too, for rings without subjects.
  */
 abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
+
+  private static final String LINE_END = "line-end";
 
   private final int type;
   private final String title;
@@ -161,8 +166,27 @@ abstract class DocumentSignature implements SignatureFormat, RebuiltInput {
     }
   }
 
+  /** Returns the trailer of a new signature, or the stated one of a result that is rebuilt. */
   Trailer trailer(FormatOptions options) {
-    return Trailer.of(type, options);
+    return options.parameter(Terms.FINGERPRINT).isPresent()
+        ? stated(options.terms(options.parameters()))
+        : Trailer.of(type, options);
+  }
+
+  /** Armor that an earlier release wrote on Windows has that system's line ends. */
+  @Override
+  public AttachedParts attachedParts(Path result, FormatOptions given, Octets signature)
+      throws IOException {
+    try (InputStream in = Files.newInputStream(result)) {
+      in.skipNBytes(Files.size(result) - 2);
+      return AttachedParts.of(Map.of(LINE_END, in.read() == '\r' ? "\r\n" : "\n"));
+    }
+  }
+
+  static byte[] armored(byte[] packet, FormatOptions options) throws IOException {
+    return new String(Armor.encode(packet), StandardCharsets.US_ASCII)
+        .replaceAll("\r?\n", options.parameter(LINE_END).orElse("\n"))
+        .getBytes(StandardCharsets.US_ASCII);
   }
 
   @Override

@@ -78,7 +78,7 @@ public final class OpenPgpFormat extends DocumentSignature implements FromDigest
       Path input, FormatOptions options, Prepared prepared, Octets signature, OutputStream out)
       throws IOException {
     byte[] packet = trailer(options).signature(prepared.toBeSigned(), signature);
-    out.write(options.parameter(BINARY).isPresent() ? packet : Armor.encode(packet));
+    out.write(options.parameter(BINARY).isPresent() ? packet : armored(packet, options));
   }
 
   @Override

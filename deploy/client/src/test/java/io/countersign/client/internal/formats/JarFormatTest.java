@@ -28,7 +28,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -92,20 +91,6 @@ class JarFormatTest {
   private static String verify(Path signed, LocalSigner key) throws IOException {
     return FormatVerifier.named("jar", signed)
         .verify(Optional.empty(), key.key().publicKey(), Map.of());
-  }
-
-  @Test
-  void anAdditionThatTheSignatureDoesNotCoverIsNamed() throws IOException {
-    Path input = jar("a", "1", "p/", "", "META-INF/SIG-own.sh", "2");
-    Path signed = sign(JAR, KEY, input);
-    var format = FormatSigning.checked(JAR);
-
-    assertThat(format.addition(input, signed)).isEmpty();
-    for (String name : List.of("META-INF/SIG-other.sh", "META-INF/SIG-own.sh", "META-INF/X.RSA")) {
-      assertThat(format.addition(input, with(signed, name, "3"))).contains("the entry " + name);
-    }
-    Files.writeString(signed, "tail", StandardOpenOption.APPEND);
-    assertThat(format.addition(input, signed)).contains("further bytes at its end");
   }
 
   @Test
