@@ -242,7 +242,7 @@ class CoordinatorIT {
 
     assertThat(view.state()).isEqualTo("collecting");
     assertThat(view.canSucceed()).isFalse();
-    assertThat(view.missing()).matches("people 5 of 6 \\(needs: agent-[123]-1\\)");
+    assertThat(view.missing()).matches("approvers 5 of 6 \\(needs: agent-[123]-1\\)");
   }
 
   @Test

@@ -23,6 +23,7 @@ public record Timeline(List<Moment> moments) {
 
   static final int MOMENTS_MAX = 200;
   private static final int DETAIL_MAX = 500;
+  private static final String APPROVED = "approved";
 
   /** Returns the timeline after an event that led from one state to the other. */
   Timeline with(RequestEvent event, RequestState before, RequestState after) {
@@ -33,7 +34,11 @@ public record Timeline(List<Moment> moments) {
 
   /** Adds a moment. An approver who does the same at several devices gets one entry. */
   private static void add(List<Moment> all, Moment next) {
-    for (int at = all.size() - 1; at >= 0 && isAlike(all.get(at), next); at--) {
+    int place = all.size();
+    while (next.what().equals(APPROVED) && place > 0 && all.get(place - 1).time() > next.time()) {
+      place--;
+    }
+    for (int at = place - 1; at >= 0 && isAlike(all.get(at), next); at--) {
       Moment same = all.get(at);
       if (same.who().equals(next.who()) && same.detail().equals(next.detail())) {
         List<String> devices =
@@ -42,7 +47,7 @@ public record Timeline(List<Moment> moments) {
         return;
       }
     }
-    all.add(next);
+    all.add(place, next);
     if (all.size() > MOMENTS_MAX) {
       Moment dropped = all.remove(MOMENTS_MAX / 2);
       all.set(MOMENTS_MAX / 2, new Moment(dropped.time(), "omitted", "", List.of(), ""));
@@ -93,7 +98,9 @@ public record Timeline(List<Moment> moments) {
       return one(e.at(), "unlocked", "", List.of(), "");
     }
     if (event instanceof RequestEvent.Failed e) {
-      return one(e.at(), "failed", "", List.of(), e.reason());
+      // It is not cut, because it quotes people's refusals.
+      String reason = Refusal.shown(e.reason(), e.reason().length());
+      return List.of(new Moment(e.at(), "failed", "", List.of(), reason));
     }
     if (event instanceof RequestEvent.Expired e) {
       return one(e.at(), after.isCompleted() ? "completed" : "expired", "", List.of(), "");
@@ -112,12 +119,24 @@ public record Timeline(List<Moment> moments) {
         .map(
             signed ->
                 new Moment(
-                    event.at(),
-                    "approved",
+                    timeOf(signed, event, after),
+                    APPROVED,
                     signed.approval().agent(),
                     List.of(event.device()),
                     acting(signed::acting)))
         .toList();
+  }
+
+  /**
+   * Returns when an approval was given. A machine's is stored only with its device's quorum, which
+   * may be days later. The approver's clock may be wrong, so the time stays between that event and
+   * the request's acceptance, or the approver's withdrawal.
+   */
+  private static long timeOf(
+      SignedApproval signed, RequestEvent.ApprovalsGathered event, RequestState state) {
+    RequestEvent.Dissented dissent = state.history().dissents().get(signed.approval().agent());
+    long earliest = dissent == null ? state.accepted() : dissent.at();
+    return Math.min(event.at(), Math.max(earliest, signed.approval().issued()));
   }
 
   /** Names a delegate or holder. A request must be recoverable even if this cannot be read. */

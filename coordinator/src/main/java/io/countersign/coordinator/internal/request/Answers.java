@@ -242,7 +242,7 @@ final class Answers {
               "it is no longer needed, because its resharing has ended", step.seconds()));
     } else if (stuck) {
       // A lock that has lost its cards must not keep the others shut.
-      String people = view.planner().people(List.of(), List.of()).text();
+      String people = view.planner().people(view.noun(), List.of(), List.of()).text();
       step.emit(
           new RequestEvent.Failed(
               "not all of its devices can be unlocked: " + people, step.seconds()));

@@ -130,7 +130,7 @@ final class Attempts {
         + " devices can ever sign it: "
         + (reasons.isEmpty() ? "too few approvers are left" : String.join(", ", reasons))
         + "; "
-        + planner.people(List.of(), List.of()).text();
+        + planner.people(QuorumView.of(step).noun(), List.of(), List.of()).text();
   }
 
   /** Returns why approvers of the key do not count for this request in particular. */

@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.StringJoiner;
 import java.util.function.Predicate;
 
 /**
@@ -158,15 +158,11 @@ final class Planner {
   }
 
   /** Summarizes the approvals at the t devices that are closest to their quorum. */
-  RequestView.People people(List<String> approved, List<RequestView.DeclinedView> declined) {
-    return people("people", approved, declined);
-  }
-
   RequestView.People people(
       String noun, List<String> approved, List<RequestView.DeclinedView> declined) {
     int need = 0;
     int missing = 0;
-    StringJoiner needs = new StringJoiner(", ");
+    Set<String> needs = new LinkedHashSet<>();
     List<Candidate> counted = new ArrayList<>();
     List<Candidate> closest = closest();
     for (Candidate close : closest) {
@@ -189,7 +185,7 @@ final class Planner {
             + (need - missing)
             + " of "
             + need
-            + (missing == 0 ? "" : " (needs: " + needs + ")");
+            + (missing == 0 ? "" : " (needs: " + String.join(", ", needs) + ")");
     return new RequestView.People(need - missing, need, text, approved, declined);
   }
 
@@ -232,10 +228,6 @@ final class Planner {
   }
 
   /** Returns one sentence on what prevents signing now, or an empty string. */
-  String missing() {
-    return missing("people");
-  }
-
   String missing(String noun) {
     List<String> parts = new ArrayList<>();
     if (!approvalsComplete()) {
@@ -246,7 +238,7 @@ final class Planner {
       parts.add(devices.text() + ", needs " + threshold);
     } else if (approvalsComplete() && count(c -> c.usable() && c.quorate()) < threshold) {
       parts.add(
-          "devices with their people's approvals "
+          "devices with their approvals "
               + count(c -> c.usable() && c.quorate())
               + " of "
               + threshold

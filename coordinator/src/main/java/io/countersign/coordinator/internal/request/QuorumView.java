@@ -90,6 +90,23 @@ public final class QuorumView {
     return step.quorumView();
   }
 
+  /** Returns the view of the same state at another time. */
+  QuorumView at(Instant time) {
+    return new QuorumView(ring, stored, progress, context.at(time));
+  }
+
+  /** Returns "people" if the record says that all who may approve are, and else "approvers". */
+  String noun() {
+    List<Ring.Agent> entitled =
+        devices().stream()
+            .flatMap(device -> quorum(device).entitled().stream())
+            .filter(agent -> !ring.revokes(agent))
+            .toList();
+    return !entitled.isEmpty() && entitled.stream().allMatch(agent -> isPerson(agent.name()))
+        ? "people"
+        : "approvers";
+  }
+
   Ring ring() {
     return ring;
   }

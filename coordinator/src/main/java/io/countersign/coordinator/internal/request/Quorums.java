@@ -1,6 +1,7 @@
 package io.countersign.coordinator.internal.request;
 
 import io.countersign.coordinator.internal.event.RequestEvent;
+import io.countersign.coordinator.internal.event.RequestState;
 import io.countersign.coordinator.internal.support.With;
 import io.countersign.protocol.evidence.SignedApproval;
 import io.countersign.protocol.evidence.internal.form.Feature;
@@ -67,6 +68,26 @@ final class Quorums {
       }
     }
     step.progress(step.progress().withFlushAt(Optional.empty()));
+  }
+
+  /**
+   * Stores the approvals of incomplete quorums too, so that a request that ends unsigned still says
+   * who approved it.
+   */
+  static void storeAtEnd(TransitionBuilder step) {
+    RequestState stored = step.stored();
+    for (var ofDevice : new TreeMap<>(step.progress().approvals()).entrySet()) {
+      Map<String, SignedApproval> known =
+          stored.approvals().getOrDefault(ofDevice.getKey(), Map.of());
+      Map<String, SignedApproval> all = new TreeMap<>(ofDevice.getValue());
+      all.keySet().removeAll(stored.history().dissents().keySet());
+      all.putAll(known);
+      if (all.size() > known.size()) {
+        step.emit(
+            new RequestEvent.ApprovalsGathered(
+                ofDevice.getKey(), texts(all.values()), step.seconds()));
+      }
+    }
   }
 
   /**

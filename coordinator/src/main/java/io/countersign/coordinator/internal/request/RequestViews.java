@@ -9,10 +9,9 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.delegation.Acting;
-import io.countersign.protocol.evidence.internal.form.Feature;
-import io.countersign.protocol.evidence.internal.request.Rebuilders;
 import io.countersign.protocol.internal.node.ClockOffset;
 import io.countersign.protocol.thresholdrsa.PerfectHashFamily;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -38,8 +37,7 @@ public final class RequestViews {
     String state = state(stored, progress, quorumView, resolved);
     boolean waits = state.equals(RequestView.COLLECTING) || state.equals(RequestView.WAITING);
     Optional<String> failing = stored.isOpen() ? Attempts.whyFailing(progress) : Optional.empty();
-    String missing =
-        waits ? missing(noun(stored, quorumView), quorumView, failing) : failing.orElse("");
+    String missing = waits ? missing(quorumView.noun(), quorumView, failing) : failing.orElse("");
     return new RequestView(
         resolved.id().hex(),
         request.name(),
@@ -50,7 +48,7 @@ public final class RequestViews {
         request.size(),
         request.requester(),
         state,
-        people(stored, progress, quorumView),
+        people(stored, progress, stored.isEnded() ? quorumView.at(lastOpen(stored)) : quorumView),
         planner.devices(),
         missing,
         stored.isOpen()
@@ -69,10 +67,11 @@ public final class RequestViews {
   /** Returns the approval progress, whose text also says who approved for somebody else. */
   private RequestView.People people(
       RequestState stored, TransientState progress, QuorumView quorumView) {
-    String noun = noun(stored, quorumView);
+    String noun = quorumView.noun();
     RequestView.People people =
         quorumView.planner().people(noun, approved(stored, quorumView), declined(stored, progress));
-    if (stored.signature().isPresent() && people.have() < people.need()) {
+    if ((stored.signature().isPresent() || stored.isCompleteBatch())
+        && people.have() < people.need()) {
       // It had its quorum under the record of its time.
       int count = Math.min(people.need(), people.approved().size());
       people =
@@ -93,26 +92,6 @@ public final class RequestViews {
     text.append(GrantUses.suffix(stored));
     return new RequestView.People(
         people.have(), people.need(), text.toString(), people.approved(), people.declined());
-  }
-
-  /**
-   * Returns "people", or "approvers" if the key has only machines, or has rebuilders. A record
-   * without a policy does not say who is a person.
-   */
-  private String noun(RequestState stored, QuorumView quorumView) {
-    if (!Feature.POLICY.in(ring.formatVersion())) {
-      return "people";
-    }
-    String key = stored.resolved().key().name();
-    List<String> names =
-        quorumView.devices().stream()
-            .flatMap(device -> ring.agentsOf(device, key).stream())
-            .map(Ring.Agent::name)
-            .toList();
-    boolean machines =
-        names.stream().noneMatch(quorumView::isPerson)
-            || names.stream().anyMatch(name -> Rebuilders.isRebuilder(ring.policy(), name, key));
-    return machines ? "approvers" : "people";
   }
 
   private static String missing(String noun, QuorumView quorumView, Optional<String> failing) {
@@ -259,6 +238,11 @@ public final class RequestViews {
     return ending instanceof RequestEvent.Expired && !stored.isCompleted()
         ? "its validity ended before it was signed; submit a new request"
         : "";
+  }
+
+  /** Returns the time at which to count an ended request's approvals, which expire with it. */
+  private static Instant lastOpen(RequestState stored) {
+    return Instant.ofEpochSecond(Math.min(ended(stored), stored.resolved().request().notAfter()));
   }
 
   private static long ended(RequestState stored) {

@@ -46,7 +46,7 @@ public final class Slots {
       throw new EvidenceException(
           "mandate:not-approved",
           "the %s is not approved: %s"
-              .formatted(resolved.request().purpose(), view.planner().missing()));
+              .formatted(resolved.request().purpose(), view.planner().missing(view.noun())));
     }
     int slot =
         resolved.mandate().terms() instanceof Grant grant

@@ -77,4 +77,20 @@ public record StepContext(
         latencies,
         DelegationBook.EMPTY);
   }
+
+  StepContext at(Instant time) {
+    return new StepContext(
+        time,
+        time,
+        monotonicNow,
+        health,
+        slot,
+        mayAsk,
+        latencies,
+        delegations,
+        order,
+        cards,
+        consents,
+        pauses);
+  }
 }

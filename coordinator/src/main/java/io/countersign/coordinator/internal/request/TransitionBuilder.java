@@ -110,6 +110,7 @@ final class TransitionBuilder {
 
   void emit(RequestEvent event) {
     if (event instanceof RequestEvent.Failed || event instanceof RequestEvent.Expired) {
+      Quorums.storeAtEnd(this);
       Outvoted.recordAtEnd(this);
     }
     events.add(event);

@@ -22,4 +22,14 @@ class TimelineTest {
         .endsWith(500L);
     assertThat(timeline.moments()).extracting(Moment::what).containsOnlyOnce("omitted");
   }
+
+  @Test
+  void theReasonOfAnEndingQuotesEveryRefusalWhole() {
+    String reason = ("ada declined (" + "x".repeat(256) + "), ").repeat(3);
+    Timeline timeline =
+        Timeline.EMPTY.with(
+            new RequestEvent.Failed(reason, 1), RequestState.EMPTY, RequestState.EMPTY);
+
+    assertThat(timeline.moments()).extracting(Moment::detail).containsExactly(reason);
+  }
 }

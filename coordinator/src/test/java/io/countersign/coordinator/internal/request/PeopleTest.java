@@ -733,6 +733,58 @@ class PeopleTest {
     assertThat(bench.view().missing()).startsWith("approvers 0 of 4");
   }
 
+  @Test
+  void approversOfUnknownKindAreNotCountedAsPeople() {
+    bench.submit("parallel");
+    assertThat(bench.view().missing()).startsWith("approvers 0 of 4");
+  }
+
+  /** Starts a request that needs both machines of each device, and ada. */
+  private void startWithMachinesAndAda() {
+    people.take(ring, people.add(RingChange.of(ring), "ada", ALL));
+    people.take(ring, settings(Map.of("device-1", 3, "device-2", 3, "device-3", 3), false, false));
+    bench.submit("parallel");
+    bench.tick(Duration.ofSeconds(2));
+    List.of(1, 2, 3).forEach(bench::agree);
+    bench.tick(Duration.ofMinutes(5));
+  }
+
+  private List<String> timeline() {
+    return bench.stored.history().timeline().moments().stream()
+        .map(one -> one.what() + " " + one.who() + " " + (one.time() - bench.stored.accepted()))
+        .toList();
+  }
+
+  @Test
+  void machinesApprovalsKeepTheirTimeWhenAPersonDecidesLater() {
+    startWithMachinesAndAda();
+    assertThat(bench.view().people().text()).startsWith("approvers 4 of 6");
+    approve("ada");
+    assertThat(timeline().subList(1, 7)).allMatch(line -> line.matches("approved agent-.* [0-2]"));
+    assertThat(timeline().get(7)).isEqualTo("approved ada 302");
+  }
+
+  @Test
+  void aRefusedRequestKeepsTheApprovalsThatItsReasonCounts() {
+    startWithMachinesAndAda();
+    dissent("ada", Dissent.REFUSE);
+    bench.restart();
+    assertThat(bench.view().reason()).contains("ada declined (wrong draft); approvers 4 of 6");
+    assertThat(bench.view().people().approved()).hasSize(6);
+    assertThat(bench.view().people().have()).isEqualTo(4);
+    assertThat(timeline()).hasSize(9).endsWith("refused ada 302", "failed  302");
+  }
+
+  @Test
+  void anExpiredRequestCountsTheApprovalsThatItHad() {
+    startWithMachinesAndAda();
+    bench.tick(Duration.ofDays(40));
+    bench.restart();
+    assertThat(bench.view().state()).isEqualTo("expired");
+    assertThat(bench.view().people().approved()).hasSize(6);
+    assertThat(bench.view().people().have()).isEqualTo(4);
+  }
+
   private void allDecline(Refusal why) {
     for (RingRecord.AgentEntry agent : ring.record().agents()) {
       bench.feed(

@@ -97,7 +97,7 @@ class PlannerTest {
     Planner planner = planner(c -> c.index() == 3 ? changed(c, false, false, 0, 0) : c);
 
     assertThat(planner.devices().text()).isEqualTo("devices 4 of 5 (down: cobalt)");
-    assertThat(planner.missing()).isEmpty();
+    assertThat(planner.missing("people")).isEmpty();
     assertThat(planner.canSucceed()).isTrue();
   }
 
@@ -106,7 +106,7 @@ class PlannerTest {
     Planner planner = planner(c -> c.index() >= 3 ? changed(c, false, false, 0, 0) : c);
 
     assertThat(planner.choose(FAMILY, 0, Set.of())).isEmpty();
-    assertThat(planner.missing())
+    assertThat(planner.missing("people"))
         .isEqualTo("devices 2 of 5 (down: cobalt, diorite, epoxy), needs 3");
     assertThat(planner.canSucceed()).isFalse();
     assertThat(planner.isPossible()).isTrue();
@@ -126,7 +126,7 @@ class PlannerTest {
                         List.of("a" + c.index(), "b" + c.index()),
                         List.of()));
 
-    RequestView.People people = planner.people(List.of(), List.of());
+    RequestView.People people = planner.people("people", List.of(), List.of());
 
     assertThat(people.have()).isEqualTo(3);
     assertThat(people.need()).isEqualTo(6);
@@ -141,7 +141,7 @@ class PlannerTest {
 
     assertThat(planner.canSucceed()).isFalse();
     assertThat(planner.isPossible()).isTrue();
-    assertThat(planner.missing()).isEqualTo("people 2 of 3 (needs: a3)");
+    assertThat(planner.missing("people")).isEqualTo("people 2 of 3 (needs: a3)");
   }
 
   @Test
