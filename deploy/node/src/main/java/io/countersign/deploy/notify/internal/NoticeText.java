@@ -17,6 +17,9 @@ final class NoticeText {
   /** Slack takes 3,000 characters, and its escapes have up to five for one. */
   private static final int MAX_LINE = 590;
 
+  /** Holds ten of the longest refusals, and keeps a message within what Teams takes. */
+  private static final int MAX_FOLDS = 5;
+
   /** A scheme with its host, or a host name with a path. */
   private static final Pattern ADDRESS = Pattern.compile("://[^\\s/]*|\\.\\p{L}{2,}(:[0-9]+)?/");
 
@@ -36,11 +39,9 @@ final class NoticeText {
   static List<String> details(Notice notice, List<String> people) {
     Notice.PauseFacts pause = notice.pause();
     if (pause != null) {
-      return List.of(
+      return folded(
           "Paused in ring %s by %s at %s.".formatted(notice.ring(), pause.person(), pause.at()),
-          line(
-              "Reason: "
-                  + (notice.reason().isEmpty() ? "none given" : Remarks.quoted(notice.reason()))),
+          "Reason: " + (notice.reason().isEmpty() ? "none given" : Remarks.quoted(notice.reason())),
           "Your console and 'countersign inbox' show what is paused now.");
     }
     if (List.of(Notice.DEVICE_PAUSED, Notice.DEVICE_RESUMED).contains(notice.event())) {
@@ -61,11 +62,11 @@ final class NoticeText {
           "Request %s in ring %s needs nobody now.".formatted(notice.request(), notice.ring());
       return notice.reason().isEmpty()
           ? List.of(end)
-          : List.of(end, line("Reason: " + Remarks.quoted(notice.reason())));
+          : folded(end, "Reason: " + Remarks.quoted(notice.reason()));
     }
     if (notice.event().equals(Notice.REFUSAL)) {
-      return List.of(
-          line(notice.refusedBy() + " says: " + Remarks.quoted(notice.reason())),
+      return folded(
+          notice.refusedBy() + " says: " + Remarks.quoted(notice.reason()),
           "Request %s of %s, for %s of ring %s, %s."
               .formatted(
                   notice.request(),
@@ -136,15 +137,30 @@ final class NoticeText {
     return String.join("\n\n", paragraphs) + "\n";
   }
 
+  /** Continues a long line on the next, so that what people wrote arrives whole. */
+  private static List<String> folded(String... texts) {
+    List<String> lines = new ArrayList<>();
+    for (String text : texts) {
+      int[] points = cut(defanged(text), MAX_FOLDS * MAX_LINE).codePoints().toArray();
+      for (int at = 0; at < points.length; at += MAX_LINE) {
+        lines.add(
+            (at == 0 ? "" : "... ")
+                + new String(points, at, Math.min(MAX_LINE, points.length - at)));
+      }
+    }
+    return lines;
+  }
+
   private static String line(String text) {
-    String defanged =
-        ADDRESS
-            .matcher(text.replaceAll("\\R", " "))
-            .replaceAll(
-                address ->
-                    Matcher.quoteReplacement(
-                        address.group().replace(":", "[:]").replace(".", "[.]")));
-    return cut(defanged, MAX_LINE);
+    return cut(defanged(text), MAX_LINE);
+  }
+
+  private static String defanged(String text) {
+    return ADDRESS
+        .matcher(text.replaceAll("\\R", " "))
+        .replaceAll(
+            address ->
+                Matcher.quoteReplacement(address.group().replace(":", "[:]").replace(".", "[.]")));
   }
 
   static String cut(String text, int codePoints) {

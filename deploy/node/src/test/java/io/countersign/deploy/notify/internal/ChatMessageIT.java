@@ -128,6 +128,36 @@ class ChatMessageIT {
   }
 
   @Test
+  void theEndOfARequestQuotesEveryRefusalWhole() {
+    String reason = ("ada declined (image nginx:latest: " + "x".repeat(230) + "), ").repeat(3);
+    Notice ended =
+        new Notice(
+            1,
+            Notice.ENDED,
+            "harbour",
+            "ab",
+            "ci",
+            "main",
+            "",
+            "",
+            List.of(),
+            "refused",
+            "Document",
+            "",
+            Map.of(),
+            Map.of(),
+            "",
+            reason,
+            null,
+            null,
+            null);
+
+    List<String> lines = ChatMessage.of(ended).lines();
+    assertThat(String.join("\n", lines).replace("\n... ", "")).contains(reason);
+    assertThat(lines).allMatch(line -> line.length() <= 600);
+  }
+
+  @Test
   void slackGetsMarkupOnlyForTheLink() throws Exception {
     JsonNode message = posted("slack");
 
