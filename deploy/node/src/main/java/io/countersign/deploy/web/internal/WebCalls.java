@@ -41,7 +41,6 @@ final class WebCalls {
   private final List<WebRoute> routes;
   private final Executor threads;
   private final CallRate rate;
-  private final Function<Refusal, Reply> refusals;
   private final Optional<ResponseBudget> unread;
   private final Slots running = new Slots(RUNNING, RUNNING_PER_ADDRESS);
   private final Slots medium = new Slots(16, 4);
@@ -54,15 +53,9 @@ final class WebCalls {
   /**
    * @param unread bounds the answers to POST until they are written; it throws a {@link Refusal}
    */
-  WebCalls(
-      List<WebRoute> routes,
-      Executor threads,
-      Function<Refusal, Reply> refusals,
-      Optional<ResponseBudget> unread,
-      Clock clock) {
+  WebCalls(List<WebRoute> routes, Executor threads, Optional<ResponseBudget> unread, Clock clock) {
     this.clock = clock;
     this.unread = unread;
-    this.refusals = refusals;
     this.routes = List.copyOf(routes);
     this.threads = threads;
     this.rate = new CallRate(PER_SECOND, clock);
@@ -70,11 +63,13 @@ final class WebCalls {
 
   /**
    * @param rules throws a {@link Refusal} if the call must not reach a route
+   * @param wording turns a refusal of this call into its answer
    */
-  CompletionStage<Reply> answer(Request request, Runnable rules) {
-    Exchange exchange = new Exchange(request);
+  CompletionStage<Reply> answer(Request request, Runnable rules, Function<Refusal, Reply> wording) {
+    Exchange exchange = new Exchange(request, wording);
     if (!rate.admits(request.peer().address()) || !exchange.ticket.take(running)) {
-      return CompletableFuture.completedFuture(refusal(Refusal.tooManyCalls()));
+      return CompletableFuture.completedFuture(
+          BrowserRules.withHeaders(wording.apply(Refusal.tooManyCalls())));
     }
     return CompletableFuture.supplyAsync(
         () -> {
@@ -85,11 +80,6 @@ final class WebCalls {
           }
         },
         threads);
-  }
-
-  /** Words a refusal that is made before any route runs. */
-  Reply refusal(Refusal refusal) {
-    return BrowserRules.withHeaders(refusals.apply(refusal));
   }
 
   /** Logs only the first failures of each minute, since a stranger may be able to repeat one. */
@@ -111,14 +101,16 @@ final class WebCalls {
   /** One request and its answer. */
   private final class Exchange {
     private final Request request;
+    private final Function<Refusal, Reply> refusals;
     private final InetAddress caller;
     private final Admissions.Ticket ticket;
 
     /** Completes if the call loses its slots to another address while it waits for its body. */
     private final CompletableFuture<Boolean> evicted = new CompletableFuture<>();
 
-    Exchange(Request request) {
+    Exchange(Request request, Function<Refusal, Reply> refusals) {
       this.request = request;
+      this.refusals = refusals;
       this.caller = request.peer().address();
       this.ticket = admissions.ticket(caller, () -> evicted.complete(true));
     }

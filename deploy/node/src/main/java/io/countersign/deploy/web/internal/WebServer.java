@@ -73,9 +73,9 @@ public final class WebServer implements AutoCloseable {
                         new Refusal(
                             503, "busy", "the server is sending other large answers: try again")))
             : Optional.empty();
-    WebCalls calls = new WebCalls(routes, threads, protocol.orElse(Refusal::reply), unread, clock);
+    WebCalls calls = new WebCalls(routes, threads, unread, clock);
     WebListener.Service service =
-        direct.isPresent() ? new Api(calls, direct.get()) : new Service(calls, protocol.isEmpty());
+        direct.isPresent() ? new Api(calls, direct.get()) : new Service(calls, protocol);
     // Plain HTTP has no handshakes, and a server for programs has quotas of its own.
     ConnectionThrottle.Rate rate =
         tls.isPresent() && direct.isEmpty() ? TURNS : ConnectionThrottle.Rate.UNLIMITED;
@@ -232,10 +232,10 @@ public final class WebServer implements AutoCloseable {
   /** Anybody may load a page, so all callers stay strangers and share connections by address. */
   private final class Service implements WebListener.Service {
     private final WebCalls calls;
-    private final boolean forBrowsers;
+    private final Optional<Function<Refusal, Reply>> protocol;
 
-    Service(WebCalls calls, boolean forBrowsers) {
-      this.forBrowsers = forBrowsers;
+    Service(WebCalls calls, Optional<Function<Refusal, Reply>> protocol) {
+      this.protocol = protocol;
       this.calls = calls;
     }
 
@@ -243,13 +243,18 @@ public final class WebServer implements AutoCloseable {
     public CompletionStage<Reply> answer(Request request) {
       return origin.thenCompose(
           own ->
-              calls.answer(
-                  request, forBrowsers ? () -> BrowserRules.check(request, own) : () -> {}));
+              protocol.isPresent()
+                  ? calls.answer(request, () -> {}, protocol.get())
+                  : calls.answer(
+                      request,
+                      () -> BrowserRules.check(request, own),
+                      refusal -> ErrorPages.answer(request, refusal, Optional.of(own))));
     }
 
     @Override
     public Reply refusal(int status, String reason) {
-      return calls.refusal(unreadable(status, reason));
+      return BrowserRules.withHeaders(
+          protocol.orElse(Refusal::reply).apply(unreadable(status, reason)));
     }
   }
 
@@ -258,7 +263,10 @@ public final class WebServer implements AutoCloseable {
     @Override
     public CompletionStage<Reply> answer(Request request) {
       if (!direct.takes(request)) {
-        return calls.answer(request, () -> BrowserRules.checkSite(request));
+        return calls.answer(
+            request,
+            () -> BrowserRules.checkSite(request),
+            refusal -> ErrorPages.answer(request, refusal, Optional.empty()));
       }
       return direct
           .answer(request)
@@ -273,7 +281,7 @@ public final class WebServer implements AutoCloseable {
 
     @Override
     public Reply refusal(int status, String reason) {
-      return calls.refusal(unreadable(status, reason));
+      return BrowserRules.withHeaders(unreadable(status, reason).reply());
     }
   }
 

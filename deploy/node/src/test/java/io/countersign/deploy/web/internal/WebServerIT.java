@@ -161,6 +161,32 @@ class WebServerIT {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "127.0.0.1:PORT, /, 303, Location: http://localhost:PORT/",
+    "[::1]:PORT, /inbox, 303, Location: http://localhost:PORT/#/inbox",
+    "localhost:PORT, /request/0a1b/, 303, Location: /#/request/0a1b",
+    "localhost:PORT, //example.com, 404, <a href=\"http://localhost:PORT/\">",
+    "localhost:PORT, /none.html, 404, There is no such page",
+    "localhost:PORT, /api/none, 404, There is no such page",
+    "127.0.0.1:1, /, 421, <a href=\"http://localhost:PORT/\">",
+    "rebound.example:PORT, /, 421, This server answers only at"
+  })
+  void aBrowserThatOpensAWrongAddressGetsARedirectOrAPage(
+      String host, String path, int status, String expected) throws IOException {
+    String port = String.valueOf(server.origin().getPort());
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.origin().getPort())) {
+      String head =
+          "GET %s HTTP/1.1\r\nHost: %s\r\nAccept: text/html,*/*;q=0.8\r\nConnection: close\r\n\r\n"
+              .formatted(path, host.replace("PORT", port));
+      socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+      assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+          .startsWith("HTTP/1.1 " + status)
+          .contains(expected.replace("PORT", port))
+          .doesNotContain("app.js", "json");
+    }
+  }
+
   @Test
   void refusesAHeadWithMoreLinesThanABrowserSends() throws Exception {
     HttpRequest.Builder request = to("/");
