@@ -55,11 +55,18 @@ final class ConsoleVisit {
     ConsoleNodes.await(node);
     try (LocalConsole console = ConsoleNode.in(options.folder(), node.name()).serve(0)) {
       enrol(console.url(), stages);
+      boolean signed;
       try (Session session = Session.open(options.folder())) {
-        new DemoSteps(session, options.folder(), files, stages).runApproved(NAME, console.url());
+        signed =
+            new DemoSteps(session, options.folder(), files, stages)
+                .runApproved(NAME, console.url());
       }
       Console.say("== the console shows the ring and the request's timeline. Press Enter to end.");
       String unused = answers.readLine();
+      if (!signed) {
+        throw new CommandFailure(
+            ExitCode.REFUSED, "the request was refused: run the demo again to approve one");
+      }
     }
   }
 

@@ -77,14 +77,26 @@ final class DemoSteps {
         "   both modes gave the same " + parallel.length() + " bytes: one key, one signature");
   }
 
-  /** Signs once a person has approved in the web console. */
-  void runApproved(String person, URI console) throws IOException, InterruptedException {
+  /**
+   * Signs once a person has approved in the web console.
+   *
+   * @return false if the request was refused
+   */
+  boolean runApproved(String person, URI console) throws IOException, InterruptedException {
     Console.say(
-        "== 5. %s waits for you: sign in as %s at %s, and approve it"
+        "== 5. %s waits for you: sign in as %s at %s, and approve or refuse it"
             .formatted(name(), person, console));
-    write(signed(sign("parallel", name(), PERSON_WAIT)));
+    Reply outcome = sign("parallel", name(), PERSON_WAIT);
     stages.finish();
+    if (outcome.outcome() == Outcome.REFUSED) {
+      Console.say(
+          "== 6. %s was not signed: %s"
+              .formatted(name(), RequestOutcomes.view(outcome.answer()).reason()));
+      return false;
+    }
+    write(signed(outcome));
     verify(6);
+    return true;
   }
 
   private void write(Octets signature) throws InterruptedException {
