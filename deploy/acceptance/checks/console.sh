@@ -7,7 +7,9 @@
 # `console.sh deciding` runs web/deciding.spec.js: what the inbox and the sheet tell an approver. It needs no ring.
 # `console.sh demo` runs web/demo.spec.js: `countersign demo --console`, which makes its own ring. KEY_TYPE=ed25519 gives it such a key.
 # `console.sh hostile` runs web/hostile.spec.js: the pages face a mock coordinator that lies. It needs no ring.
+# `console.sh mishaps` runs web/mishaps.spec.js: refusals, failed comparisons, lost replies and wrong files. It needs no ring.
 # `console.sh operators` runs web/operators.spec.js: the pages of a crypto service. It needs no ring.
+# `console.sh refusing` runs web/refusing.spec.js: a visitor of the demo mistypes addresses, reloads during enrolment, and refuses.
 # `console.sh releasing` runs web/releasing.spec.js: a release as one row, one sheet and one decision. It needs no ring.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
@@ -15,7 +17,7 @@
 . "$root/deploy/acceptance/library/jit.sh"
 export COUNTERSIGN_CLIENT_OPTS=${late_jit[*]}
 web=$root/deploy/acceptance/web
-spec=${1:?name auditing, certificates, deciding, demo, hostile, operators or releasing}.spec.js
+spec=${1:?name auditing, certificates, deciding, demo, hostile, mishaps, operators, refusing or releasing}.spec.js
 [[ -d $web/node_modules/playwright-core ]] || npm ci --prefix "$web" --ignore-scripts --no-audit --no-fund
 cd "$work"
 

@@ -8,6 +8,7 @@ class Element extends EventTarget {
   children = [];
   classList = { contains: () => false, add() {}, remove() {} };
   append() {}
+  prepend() {}
   removeAttribute() {}
   setAttribute() {}
   toggleAttribute() {}
@@ -18,6 +19,7 @@ const made = [];
 const createElement = (tag) => made[made.push(Object.assign(new Element(), { tag })) - 1];
 Object.assign(globalThis, {
   Node: Element, HTMLElement: Element, addEventListener() {}, document: { createElement, createElementNS: (_, tag) => createElement(tag) },
+  history: { replaceState() {} }, BroadcastChannel: class extends EventTarget { postMessage() {} },
 });
 const { copiesCard } = await import(new URL('pages/copies.js', PAGES));
 
@@ -27,7 +29,7 @@ const settled = () => new Promise(setImmediate);
 function choose(compare) {
   const matches = [];
   made.length = 0;
-  copiesCard({ compare, several: false, csr: false, spoken: null, onMatch: (match) => matches.push(match), signal: new AbortController().signal });
+  copiesCard({ id: 'request', compare, several: false, csr: false, spoken: null, onMatch: (match) => matches.push(match), signal: new AbortController().signal });
   Object.assign(made.find(({ tag }) => tag === 'input'), { files: [new File([], 'app')] }).dispatchEvent(new Event('change'));
   return matches;
 }
@@ -49,4 +51,12 @@ test('forgetting a running comparison stops it', async () => {
   made.findLast(({ tag }) => tag === 'button').onclick();
   await settled();
   assert.deepEqual(matches, ['incomplete', 'none']);
+});
+
+test('a file that cannot be compared does not undo one that differed', async () => {
+  choose(async () => ({ match: 'differs', message: null }));
+  await settled();
+  const matches = choose(async () => ({ match: 'none', message: null }));
+  await settled();
+  assert.deepEqual(matches, ['incomplete', 'differs']);
 });

@@ -12,7 +12,7 @@ import { stored } from './secrets.js';
 const NOTE = 'Release 2.4, with the fix for <b>large</b> uploads';
 const COMMIT = sha256('commit').slice(0, 40);
 const SUMS = ['amd64.deb', 'arm64.deb'].map((end) => `${sha256(end)}  example-2.4.0-${end}\n`).join('');
-const REFUSAL = { agent: 'cy', lasting: true, reason: 'policy:name: The tests have not run' };
+const REFUSAL = { agent: 'cy', lasting: true, reason: 'agent:policy: The tests have not run' };
 const CERTIFICATE = {
   kind: 'x509', title: 'a certificate', headline: { kind: 'Certificate', sentence: 'issue for www.example.com' },
   items: [{ type: 'field', label: 'DNS name', text: 'www.example.com' }, { type: 'field', label: 'serial', text: '4f1e22', detail: true }],
@@ -53,7 +53,7 @@ test('a colleague’s refusal is on a phone’s first screen and in the dialog, 
   assert.ok((await page.getByText('cy says: The tests have not run').boundingBox()).y < 500);
   assert.deepEqual(await axe(page), []);
   await look('sheet');
-  for (const [action, text] of [['Approve', /cy says: The tests have not run.*this signs now/], ['Refuse', /not a veto/]]) {
+  for (const [action, text] of [['Approve', /cy says: The tests have not run.*this signs now/], ['Refuse', /Your refusal ends the request/]]) {
     await press(page, action);
     assert.match(await dialogText(), text);
     await look(`${action.toLowerCase()}-dialog`);

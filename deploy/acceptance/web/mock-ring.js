@@ -38,7 +38,7 @@ export class MockRing {
   passPhrase = 'tulip anvil harbour seventeen';
   admin = generateKeyPairSync('rsa', { modulusLength: 2048 });
   parties = Object.fromEntries([...DEVICES, COORDINATOR, NODE, 'build', 'pipeline'].map((name) => [name, generateKeyPairSync('ec', { namedCurve: 'P-256' })]));
-  /** By id: `view`, `request`, `content`, `chains` and `review`. A test may change each. */
+  /** By id: `view`, `request`, `content`, `chains`, `review` and further `steps` of the timeline. A test may change each. */
   requests = new Map();
   /** The payloads of the approvals and dissents that arrived. */
   received = [];
@@ -144,6 +144,27 @@ export class MockRing {
     for (const { entry } of [...delta.record.agents.set, ...delta.policy.requesters.set]) entry.keys.push('code', ...further, ...(entry.name === 'ada' ? [] : ['firmware']));
     const changes = JSON.stringify(delta);
     this.records.push(jws(this.admin, 'ring', { ...last, v: 6, sequence: last.sequence + 1, previous: idOf(last), length: changes.length, changes }));
+  }
+
+  /** Adds a record in which a third person approves at every device. */
+  addApprover(name) {
+    this.#addRecord(({ record: { agents }, policy: { people } }) => {
+      for (const { entry } of agents.set.slice(-DEVICES.length)) agents.set.push({ at: agents.size++, entry: { ...entry, name } });
+      people.set.push({ at: people.size++, entry: { name } });
+    });
+  }
+
+  /** Adds a record in which a key's shares open only for one request at a time. */
+  lockKey(name) {
+    this.#addRecord(({ policy }) => (policy.custody.keys = { size: 1, set: [{ at: 0, entry: { name, unlock: 'request' } }] }));
+  }
+
+  #addRecord(edit) {
+    const last = payloadOf(this.records.at(-1));
+    const delta = JSON.parse(last.changes);
+    edit(delta);
+    const changes = JSON.stringify(delta);
+    this.records.push(jws(this.admin, 'ring', { ...last, sequence: last.sequence + 1, previous: idOf(last), length: changes.length, changes }));
   }
 
   /** Has ben give ada a plain delegation. */
@@ -318,8 +339,8 @@ export class MockRing {
     }
     if (area && !id) return { requests: this.views.slice(0, 50), total: this.requests.size, next: '' };
     if (area) {
-      const { view } = this.requests.get(id);
-      const steps = [['accepted', 'build', [], ''], ['approved', 'ben', DEVICES, ''], ...texts.map((text) => ['refused', text, [text], text])];
+      const { view, steps: further = [] } = this.requests.get(id);
+      const steps = [['accepted', 'build', [], ''], ['approved', 'ben', DEVICES, ''], ...further, ...texts.map((text) => ['refused', text, [text], text])];
       return { view, timeline: steps.map(([what, who, devices, detail], at) => ({ time: view.accepted + 140 * at, what, who, devices, detail })) };
     }
     const alarms = texts.map((event) => ({ event, count: 1 }));

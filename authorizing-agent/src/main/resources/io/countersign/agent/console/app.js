@@ -3,13 +3,14 @@ import { pause } from './core/calls.js';
 import { Session } from './core/session.js';
 import { Store } from './core/store.js';
 import { accountPage } from './pages/account.js';
-import { enrol } from './pages/enrol.js';
+import { enrol, showsConsentPhrase } from './pages/enrol.js';
 import { pauseControls } from './pages/pause.js';
 import { routes } from './pages/routes.js';
 import { wordList } from './pages/key-parts.js';
 import { signIn } from './pages/sign-in.js';
 import { h } from './ui/dom.js';
 import { showFrame, showGate } from './ui/frame.js';
+import { keepPage, releasePage } from './ui/leaving.js';
 import { button, errorNotice } from './ui/parts.js';
 import { borrow, share } from './ui/tabs.js';
 
@@ -78,13 +79,14 @@ async function start(message, link = location.hash) {
   // Only a link that loads the page joins another tab, so a tab that has locked itself stays locked.
   const linked = loading && link.startsWith('#/');
   loading = false;
+  const advice = releasePage();
   // Takes the invitation's secret out of the address bar.
   if (location.hash.startsWith(INVITATION)) history.replaceState(null, '', location.pathname);
   try {
     const store = await Store.connect();
     const [secret, pin = ''] = link.slice(INVITATION.length).split('/');
     if (invited) await enrol(store, secret, pin, () => start());
-    else signIn(store, (session) => void enter(session), message);
+    else signIn(store, (session) => void enter(session), message ?? advice);
     if (!invited && linked) void joinOpenTab(store);
   } catch (error) {
     showGate({ title: invited ? 'This invitation cannot be used' : 'The console is not available' }, errorNotice(error),
@@ -95,7 +97,9 @@ async function start(message, link = location.hash) {
 if (window.isSecureContext && 'any' in AbortSignal) {
   addEventListener('hashchange', () => {
     if (!location.hash.startsWith(INVITATION)) return;
-    if (current) current.end('');
+    // Following the link a second time must not replace the consent phrase.
+    if (showsConsentPhrase()) keepPage();
+    else if (current) current.end('');
     else start();
   });
   // A page that the browser kept for its Back button may hold a half-finished form.

@@ -6,6 +6,8 @@ const NONCE_BYTES = 12;
 const WRONG_TIME = 0;
 /** The recipient remembers a call for longer than this, which makes a repeat after WRONG_TIME safe. */
 const TIMEOUT_MS = 110_000;
+export const TOO_LARGE = 413;
+export const TOO_LARGE_TEXT = 'This is too large for the console. Use the command line for it.';
 const P256 = { name: 'ECDH', namedCurve: 'P-256' };
 const utf8 = new TextEncoder();
 const fromUtf8 = new TextDecoder();
@@ -87,6 +89,7 @@ export function relay(url) {
  * @param {Uint8Array} body
  */
 function refusal(status, body) {
+  if (status === TOO_LARGE) return TOO_LARGE_TEXT;
   try {
     return `The call was not delivered (HTTP ${status}): ${JSON.parse(fromUtf8.decode(body)).detail.slice(0, 300)}`;
   } catch {

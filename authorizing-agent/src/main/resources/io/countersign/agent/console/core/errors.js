@@ -1,4 +1,5 @@
 // The failures that pages tell apart.
+import { ChannelError } from './channel.js';
 
 /** Signed data failed a check in this page. The data is wrong, not the user: nothing may be signed. */
 export class CheckFailed extends Error {
@@ -48,6 +49,9 @@ export async function ifWellFormed(read) {
     throw error;
   }
 }
+
+/** Returns true if a call got no answer, so that it may have taken effect. @param {unknown} error */
+export const isUnanswered = (error) => error instanceof ChannelError || (error instanceof CallFailed && (error.status === 0 || error.code === 'timeout'));
 
 /** Returns true if the coordinator has no such item for this person. @param {unknown} error */
 export const isUnknown = (error) => error instanceof CallFailed && error.status === 404;

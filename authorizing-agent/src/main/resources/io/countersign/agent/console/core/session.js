@@ -1,7 +1,7 @@
 // Everything that a signed-in person's pages use. It lives in memory only, and `end` locks the keys.
 import { base64url, utf8 } from './bytes.js';
 import { Calls } from './calls.js';
-import { CallFailed } from './errors.js';
+import { CallFailed, isUnanswered } from './errors.js';
 import { Inbox } from './inbox.js';
 import { cardWith } from './keys.js';
 import { fetchJson } from './store.js';
@@ -101,7 +101,10 @@ export class Session {
 
   /** Changes the account, signed with the current key. @param {string} operation @param {Parameters<typeof signedCall>[4]} fields */
   async change(operation, fields) {
-    this.account = await this.#watched(signedCall(this.#store, this.card, this.#token, operation, fields));
+    this.account = await this.#watched(signedCall(this.#store, this.card, this.#token, operation, fields)).catch((cause) => {
+      if (!isUnanswered(cause)) throw cause;
+      throw new Error(`No answer came, so the change may have been made. Send it again to be sure. ${cause.message}`, { cause });
+    });
   }
 
   /** Has the web server render something. @param {string} path such as /api/review @param {object} body */

@@ -1,6 +1,7 @@
 // The page's end of the web server and of the key store behind it. See reference/api.md.
 import { fromHex } from './bytes.js';
-import { openChannel, relay } from './channel.js';
+import { TOO_LARGE, TOO_LARGE_TEXT, openChannel, relay } from './channel.js';
+import { afterCode } from './codes.js';
 import { CallFailed, check } from './errors.js';
 import { Ring } from './ring.js';
 
@@ -18,7 +19,8 @@ import { Ring } from './ring.js';
 /** @param {number} status @param {any} body */
 function answered(status, body) {
   if (status >= 200 && status < 300 && body) return body;
-  throw new CallFailed(status, body?.code ?? '', body?.detail ?? `The server failed (HTTP ${status}). Try again in a moment.`);
+  const { code = '', detail = `The server failed (HTTP ${status}). Try again in a moment.` } = body ?? {};
+  throw new CallFailed(status, code, status === TOO_LARGE ? TOO_LARGE_TEXT : afterCode(code, detail));
 }
 
 /**

@@ -1,5 +1,6 @@
 // The forms with which a person asks for a certificate or a revocation, and the end of such a request.
 import { caFile, draftCertificate, draftRevocation, requestersFor, revocationOf, submitDraft } from '../core/certificates.js';
+import { reasonText } from '../core/codes.js';
 import { LONGEST_REMARK, normalizeRemark } from '../core/request.js';
 import { dateTime, h, safeText } from '../ui/dom.js';
 import { button, card, copyable, dialog, empty, facts, field, form, notice, pageHead, save } from '../ui/parts.js';
@@ -111,11 +112,12 @@ export function caDownloads({ session, signal }, authority, serial) {
 /** Shows how a request for a certificate or CRL has ended. @param {Visit} visit @param {Own} own */
 export function caOutcome(visit, { signed: { request }, view }) {
   const { key, nonce: serial } = request;
+  const reason = reasonText(visit.session.ring, view.reason);
   if (request.purpose === 'x509') {
     const { download, notices } = caDownloads(visit, { key, type: 'x509' }, serial);
     return view.signature
       ? card('The certificate is ready', h('div', { class: 'row' }, button('Download the certificate', download('certificate'), 'primary'), button('Download the chain', download('chain'))), notices)
-      : [notice('bad', 'No certificate was issued', safeText(view.reason)), h('div', {}, h('a', { class: 'button', href: `#/issue/${key}` }, 'Ask again'))];
+      : [notice('bad', 'No certificate was issued', safeText(reason)), h('div', {}, h('a', { class: 'button', href: `#/issue/${key}` }, 'Ask again'))];
   }
   const revocation = revocationOf(request);
   const type = revocation?.type ?? '';
@@ -125,7 +127,7 @@ export function caOutcome(visit, { signed: { request }, view }) {
       copyable('command', `countersign ca crl --fetch --key ${key}${type === 'ssh' ? ' --ssh' : ''}`),
       h('a', { href: searchAddress({ key, type, state: 'revoked' }) }, 'See the revoked certificates'));
   }
-  const why = view.reason.includes('ca:crl-order') ? 'Another CRL came first. A new request follows that one, and needs new approvals.' : safeText(view.reason);
+  const why = view.reason.includes('ca:crl-order') ? 'Another CRL came first. A new request follows that one, and needs new approvals.' : safeText(reason);
   return [notice('bad', 'This request revoked nothing', why), h('div', {}, revocation
     ? button('Ask again', () => askToRevoke(visit, revocation, [], request.note))
     : h('a', { class: 'button', href: searchAddress({ key }) }, 'Select the certificates again'))];

@@ -1,21 +1,24 @@
 // What people and CI systems say about a request: its note, its CI job, their links, comments and refusals.
+import { refusalText } from '../core/codes.js';
 import { claimsOf } from '../core/job.js';
 import { jobLinks, noteLinks } from '../core/links.js';
-import { externalLink, h, safeText, withoutCodes } from '../ui/dom.js';
+import { externalLink, h, safeText } from '../ui/dom.js';
 import { card, facts, notice } from '../ui/parts.js';
 import { folded, sentence } from './document.js';
 import { isOver, othersRefusals } from './progress.js';
 
 /** @import {Comment} from '../core/approval.js' */
 /** @import {RequestView, Signed} from '../core/request.js' */
+/** @import {Ring} from '../core/ring.js' */
 
 const MAIN_CLAIMS = ['repository', 'subject', 'branch', 'tag', 'ref', 'commit'];
 
 /** Shows a text as its author's claim. @param {Comment} comment */
 export const says = ({ author, text }) => h('span', { class: 'says' }, safeText(author), ' says: ', h('q', {}, safeText(text)));
 
-/** @param {string} name @param {string} reason */
-export const refusalLine = (name, reason) => h('span', { class: 'says refusal small' }, safeText(name), ' refused: ', h('q', {}, safeText(withoutCodes(reason))));
+/** @param {Ring} ring @param {string} agent @param {string} reason @param {string} [author] who refused in the agent's name */
+export const refusalLine = (ring, agent, reason, author = agent) =>
+  h('span', { class: 'says refusal small' }, safeText(author), ' refused: ', h('q', {}, safeText(refusalText(ring, agent, reason))));
 
 /** @param {Signed} signed */
 export const noteOf = ({ request: { requester, note } }) => note && says({ author: requester, text: note });
@@ -48,10 +51,10 @@ export function linksCard(signed) {
 /** @param {Comment[]} comments */
 export const commentsCard = (comments) => comments.length > 0 && card('Approvers’ comments', comments.map(says));
 
-/** Shows the refusals of everyone but `approver`. @param {RequestView[]} views @param {string} approver */
-export function refusalNotice(views, approver) {
+/** Shows the refusals of everyone but `approver`. @param {Ring} ring @param {RequestView[]} views @param {string} approver */
+export function refusalNotice(ring, views, approver) {
   const refusals = othersRefusals(views, approver);
   const names = [...new Set(refusals.map(({ agent }) => agent))].join(', ');
   return refusals.length > 0 && notice('warn', [safeText(names), ' refused', !views.some(isOver) && ', but the request is still open'],
-    refusals.map(({ agent, reason }) => says({ author: agent, text: withoutCodes(reason) })));
+    refusals.map(({ agent, reason }) => says({ author: agent, text: refusalText(ring, agent, reason) })));
 }

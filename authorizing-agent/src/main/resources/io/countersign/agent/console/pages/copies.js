@@ -6,6 +6,7 @@ import { FORMATS } from '../core/formats.js';
 import { fill, h, safeText } from '../ui/dom.js';
 import { droppedFiles, folderButton } from '../ui/folder.js';
 import { keepingFocus } from '../ui/list.js';
+import { forgetMismatch, mismatchOf, rememberMismatch } from '../ui/mismatches.js';
 import { button, card, copyable, errorNotice, facts, field, notice } from '../ui/parts.js';
 import { decoded, sentence, warningList } from './document.js';
 
@@ -29,10 +30,10 @@ const NOUNS = { licence: 'package', ssh: 'key' };
 
 /**
  * Makes the card that takes files, whether chosen or dropped anywhere on the page. For several files, it is a part of the summary.
- * @param {{compare: Compare, forget?: () => void, several: boolean, csr: boolean, spoken: Request | null, onMatch: (match: Match, confirmed?: boolean) => void, signal: AbortSignal}} options
- *   `spoken` is a request whose digest may be typed instead
+ * @param {{id: string, compare: Compare, forget?: () => void, several: boolean, csr: boolean, spoken: Request | null, onMatch: (match: Match, confirmed?: boolean) => void, signal: AbortSignal}} options
+ *   `id` is that of the request or release; `spoken` is a request whose digest may be typed instead
  */
-export function copiesCard({ compare, forget, several, csr, spoken, onMatch, signal }) {
+export function copiesCard({ id, compare, forget, several, csr, spoken, onMatch, signal }) {
   const result = h('div', { class: 'stack', 'aria-live': 'polite' });
   /** @type {HTMLInputElement} */
   const input = h('input', { type: 'file', class: 'sr-only', multiple: several, onchange: () => take([...(input.files ?? [])]) });
@@ -43,13 +44,29 @@ export function copiesCard({ compare, forget, several, csr, spoken, onMatch, sig
 
   /** @param {Result} outcome */
   function show({ match, message, confirmed }) {
+    // A file that cannot be compared says nothing against an earlier one that differed.
+    if (match === 'none' && mismatchOf(id) !== undefined) {
+      recall();
+      if (message) result.prepend(message);
+      return;
+    }
+    if (match === 'differs') rememberMismatch(id, message);
+    if (match === 'matches' || match === 'typed') forgetMismatch(id);
     const undo = ['differs', 'incomplete'].includes(match) && h('div', {}, button('Forget this comparison', () => {
       turn.abort();
       forget?.();
+      forgetMismatch(id);
       show({ match: 'none', message: null });
     }));
     keepingFocus(() => fill(result, message, undo));
     onMatch(match, confirmed);
+  }
+
+  /** Shows the last comparison again, if it failed. */
+  function recall() {
+    const warning = mismatchOf(id);
+    if (warning === undefined) return;
+    show({ match: 'differs', message: warning ?? notice('bad', 'Your last comparison failed', `What you chose did not match this request. ${ASK_WHY}`) });
   }
 
   /** @param {File[]} files */
@@ -81,7 +98,7 @@ export function copiesCard({ compare, forget, several, csr, spoken, onMatch, sig
   const typed = h('input', { class: 'mono', autocomplete: 'off', spellcheck: 'false', oninput: () => spoken && show(compareDigest(typed.value, spoken.digest)) });
   const element = several ? h('div', { class: 'stack' }, result, h('div', { class: 'row choosing' }, zone, folderButton(take))) : card('Compare with your copy', zone,
     spoken && field('Or enter the digest', typed, 'Get it from the requester in person or by phone. Do not copy it from this page.'), result);
-  return { element, show };
+  return { element, show, recall };
 }
 
 /**

@@ -1,10 +1,11 @@
 // The part of the sheet that approves, refuses and withdraws. One decision covers all of a release's batches on the sheet.
 import { decideUnlocks } from '../core/change.js';
-import { allow } from '../core/errors.js';
+import { withoutCodes } from '../core/codes.js';
+import { allow, isUnanswered } from '../core/errors.js';
 import { keysOf } from '../core/release.js';
 import { LONGEST_REMARK } from '../core/request.js';
 import { statesSeen, weakest } from '../core/seen.js';
-import { announce, fill, h, safeText, withoutCodes } from '../ui/dom.js';
+import { announce, fill, h, safeText } from '../ui/dom.js';
 import { keepingFocus } from '../ui/list.js';
 import { button, card, dialog, facts, field, notice } from '../ui/parts.js';
 import { jobFacts, noteOf, refusalNotice } from './context.js';
@@ -41,12 +42,21 @@ function byKey(some, textOf) {
   return texts.map((text) => (texts.length > 1 ? `${sentence(keys(some.filter((part) => textOf(part) === text)))}: ${text}` : text)).join(' ');
 }
 
-/** @param {State} part */
-const unlocking = ({ opened: { unlocks, request } }) => (unlocks.length === 0 ? [] :
-  [`Approving also unlocks the share of key ${request.key} at ${unlocks.join(', ')}${request.purpose === 'unlock' ? '' : ', for this request'}.`]);
+/** A device's offer to unlock may arrive after the sheet, so the record counts too. @param {State} part */
+function unlocking({ inbox, opened: { unlocks, request } }) {
+  const locked = inbox.ring.policy.custody.keys.some(({ name, unlock }) => name === request.key && unlock === 'request');
+  if (unlocks.length === 0 && !locked) return [];
+  return [`Approving also unlocks the share of key ${request.key} at ${unlocks.join(', ') || 'each of your devices that asks'}${request.purpose === 'unlock' ? '' : ', for this request'}.`];
+}
 
 /** @param {State} part */
 const decided = ({ view, inbox }) => decisionOf(view, inbox.principal);
+
+/** Returns a test for the view that shows a decision, which a part does not show yet. @param {'approved' | 'refused' | 'open'} decision */
+const becomes = (decision) => (/** @type {State} */ part) => {
+  const before = decided(part);
+  return (/** @type {RequestView} */ view) => decisionOf(view, part.inbox.principal) === decision && (before !== decision || ['signed', 'completed'].includes(view.state));
+};
 
 /** @param {State} part */
 const principalsOf = ({ view, inbox }) => (inbox.principal === inbox.card.name ? approvedFor(view, inbox.principal) : []);
@@ -86,26 +96,46 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
   const isGrant = opened.request.purpose === 'grant';
   const inUse = () => isGrant && parts[0].view.state === 'approved';
   const subject = () => h('strong', { class: 'says' }, safeText(headline));
-  const refusing = () => byKey(parts.filter(canRefuse), (part) => refusalEffect(part.inbox, part.opened));
+  const refusing = () => byKey(parts.filter(canRefuse), (part) => refusalEffect(part.inbox, part.opened, part.view));
   /** The part of the Approve dialog that follows the request's state. */
   const outlook = h('div', { class: 'stack', 'aria-live': 'polite' });
+  const refusalOutlook = h('div', { 'aria-live': 'polite' });
   let drawn = '';
+  /** Closes the open dialog, if it awaits decisions that the views now show. */
+  let settle = () => {};
 
   /** Names some of the parts, or the whole. @param {State[]} some */
   const scope = (some, article = 'this') => (some.length === parts.length ? `${article} ${noun}` : `the part for ${keys(some)}`);
 
   /**
    * Returns a dialog's action, which decides each part in turn and goes on after a failure. A repeat takes only those that failed.
+   * Only a decision's reply may have been lost, so a failure is not reported before the request has been looked at.
    * @param {State[]} chosen @param {(part: State) => Promise<Outcome>} act @param {string} done
+   * @param {(part: State) => (view: RequestView) => boolean} recognizer makes the test for a view that shows the decision
    */
-  function forEachOf(chosen, act, done) {
+  function forEachOf(chosen, act, done, recognizer) {
     const left = new Set(chosen);
+    const tests = new Map(chosen.map((part) => [part, recognizer(part)]));
+    /** @param {State} part */
+    const isTaken = (part) => tests.get(part)?.(part.view);
+
+    /** @param {State} part @param {unknown} error @returns {Promise<Outcome>} */
+    async function look(part, error) {
+      const latest = await part.inbox.describe(part.opened.id).catch(() => null);
+      if (latest) onView(latest.view);
+      if (isTaken(part)) return { view: part.view, notes: [] };
+      if (!isUnanswered(error)) throw error;
+      if (isOver(part.view)) throw new Error('The request has ended without this decision.');
+      throw new Error(`No answer came, so your decision may have been recorded. It is safe to send it again. ${sentence(/** @type {Error} */ (error).message)}`);
+    }
+
     return async () => {
+      settle = () => {};
       /** @type {Map<State, unknown>} */
       const failures = new Map();
       let result = done;
       for (const part of left) {
-        const outcome = await act(part).catch((error) => void failures.set(part, error));
+        const outcome = await act(part).catch((error) => look(part, error)).catch((error) => void failures.set(part, error));
         if (!outcome) continue;
         left.delete(part);
         if (outcome.missing) result = `Your part is recorded. ${outcome.missing} more must sign before it counts.`;
@@ -114,6 +144,12 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
         onView(outcome.view);
       }
       if (left.size === 0) return announce(result);
+      settle = () => {
+        if (![...left].every(isTaken)) return;
+        for (const part of left) part.lacking = false;
+        document.querySelector('dialog')?.close('confirmed');
+        announce(done);
+      };
       const reasons = byKey([...left], (part) => sentence(withoutCodes(/** @type {Error} */ (failures.get(part)).message)).replace(/\.?$/, '.'));
       if (left.size === chosen.length) throw chosen.length === 1 ? failures.get(chosen[0]) : new Error(reasons);
       throw new Error(`${done} for ${keys(chosen.filter((part) => !left.has(part)))}, but not for ${keys([...left])}. ${reasons} Try again to send the rest.`);
@@ -129,7 +165,9 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
 
   /** A decision removes the button that had the focus. @param {Parameters<typeof dialog>[0]} question */
   async function ask(question) {
-    if (await dialog(question)) element.focus();
+    const confirmed = await dialog(question);
+    settle = () => {};
+    if (confirmed) element.focus();
   }
 
   function askApproval() {
@@ -162,7 +200,7 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
           seen: one === part ? stated[at] : 'shown',
           onProgress: (fraction) => Object.assign(progress, { value: (at + fraction) / chosen.length, hidden: false }),
         }));
-      }, 'Approved'),
+      }, 'Approved', becomes('approved')),
     });
   }
 
@@ -173,15 +211,12 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
       confirm: inUse() ? 'End it for everyone' : 'Sign the refusal',
       danger: true,
       body: [
-        subject(), notice('info', refusing(), 'You cannot take it back.'),
+        subject(), refusalOutlook,
         field('Reason', reason, 'The requester, other approvers and the audit log get this text.'),
       ],
-      action: forEachOf(parts.filter(canRefuse), (part) => withUnlocks(part, (one) => one.inbox.refuse(one.opened, reason.value.trim())).catch(async (error) => {
+      action: forEachOf(parts.filter(canRefuse), (part) => withUnlocks(part, (one) => one.inbox.refuse(one.opened, reason.value.trim())), 'Refused',
         // A requester that waits ends the other parts as soon as one is refused.
-        const latest = parts.length > 1 && await part.inbox.describe(part.opened.id);
-        if (latest && latest.view.state === 'refused') return { view: latest.view, notes: [] };
-        throw error;
-      }), 'Refused'),
+        (part) => (view) => decisionOf(view, part.inbox.principal) === 'refused' || (parts.length > 1 && view.state === 'refused')),
     });
   }
 
@@ -190,7 +225,7 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
       title: 'Withdraw your approval?',
       confirm: 'Withdraw',
       body: h('p', {}, 'You may approve again later. Only a refusal takes that second approval back.'),
-      action: forEachOf(parts.filter(canWithdraw), (part) => withUnlocks(part, (one) => one.inbox.withdraw(one.opened)), 'Withdrawn'),
+      action: forEachOf(parts.filter(canWithdraw), (part) => withUnlocks(part, (one) => one.inbox.withdraw(one.opened)), 'Withdrawn', becomes('open')),
     });
   }
 
@@ -220,7 +255,8 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
     const state = JSON.stringify([effect, obstacle, parts.map((part) => [part.view.people, part.view.state, part.notes, isWanted(part)])]);
     if (state === drawn) return;
     drawn = state;
-    fill(outlook, refusalNotice(parts.map(({ view }) => view), approver), effect && notice('info', effect, safeText(unlocks.join(' '))));
+    fill(outlook, refusalNotice(inbox.ring, parts.map(({ view }) => view), approver), effect && notice('info', effect, safeText(unlocks.join(' '))));
+    fill(refusalOutlook, notice('info', refusing() || `The ${noun} has ended.`, 'You cannot take a refusal back.'));
     keepingFocus(() => fill(status, past(),
       barred.length > 0 && notice('warn', `You cannot approve ${scope(barred)}`, safeText(byKey(barred, (part) => sentence(part.opened.objection?.message ?? '')))),
       obstacle ? h('p', { class: 'muted obstacle' }, obstacle) : due.length > 0 && choice(approve, 'approve-effect', [effect, ...unlocks].join(' ')),
@@ -234,6 +270,7 @@ export function decisionCard({ parts: given, noun, headline, acting, warnings, o
     /** @param {RequestView} next */
     show(next) {
       for (const part of parts) if (part.opened.id === next.id) part.view = next;
+      settle();
       draw();
     },
     /** @param {Reviewed[]} sofar for each part */

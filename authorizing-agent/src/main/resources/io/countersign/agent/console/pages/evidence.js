@@ -1,7 +1,10 @@
 // Has the web server check an evidence file against the ring's records. The document is hashed in this page.
 import { base64url } from '../core/bytes.js';
+import { TOO_LARGE } from '../core/channel.js';
+import { afterCode } from '../core/codes.js';
 import { compareCopy } from '../core/copy.js';
 import { hashFile, isDocument } from '../core/digest.js';
+import { CallFailed } from '../core/errors.js';
 import { fileOf, plainName } from '../core/subject.js';
 import { dateTime, fill, h, safeText } from '../ui/dom.js';
 import { card, errorNotice, facts, notice, pageHead, table } from '../ui/parts.js';
@@ -36,16 +39,17 @@ export function evidencePage({ session }) {
     if (!evidence) return;
     fill(result, h('div', { class: 'loading' }, 'Checking…'));
     const ask = async () => {
-      const text = evidence.size <= MAX_EVIDENCE && decoded(new Uint8Array(await evidence.arrayBuffer()));
-      if (!text) throw new Error('This file is not evidence: it is empty, too large or not text. Is it the document or the signature?');
+      if (evidence.size > MAX_EVIDENCE) return tooLarge(evidence);
+      const text = decoded(new Uint8Array(await evidence.arrayBuffer()));
+      if (!text) return notEvidence('It is empty, or not text.');
       /** @type {Report} */
       const alone = await session.post('/api/evidence', { evidence: text });
       if (!document || !alone.good) return report(alone);
       const finding = await compareInFormat(document, alone);
       if (finding && (finding.verdict !== 'matches' || !(await isDocument(document, { ...alone, alg: alone.evidence.algorithm })))) return report(alone, finding);
-      return report(await session.post('/api/evidence', { evidence: text, document: await describe(document) }), finding);
+      return report(await session.post('/api/evidence', { evidence: text, document: await describe(document) }), finding, true);
     };
-    const shown = await ask().catch(errorNotice);
+    const shown = await ask().catch((error) => (error instanceof CallFailed && error.status === TOO_LARGE ? tooLarge(evidence) : errorNotice(error)));
     if (mine === turn) fill(result, shown);
   }
 
@@ -81,6 +85,30 @@ export function evidencePage({ session }) {
 }
 
 /** @param {File} file */
+const tooLarge = (file) => notice('bad', `This file is too large to check here: ${sizeOf(file.size)}`,
+  'If it is the document, choose it in the other field. If it is evidence, use ', h('code', {}, 'countersign verify --evidence'), '.');
+
+/** @param {string} why */
+const notEvidence = (why) => notice('bad', 'This file is not evidence, or is damaged', h('p', {}, 'Is it the document or the signature? The name of an evidence file ends in .evidence.'),
+  h('p', { class: 'small' }, safeText(why)));
+
+/** @param {Report & {good: false}} found */
+function failure({ check, detail }) {
+  const why = sentence(afterCode(check, detail));
+  if (check === 'evidence') return notEvidence(why);
+  return notice('bad', ['request:digest', 'evidence:subject'].includes(check) ? 'This is not the signed document' : 'The check failed',
+    h('p', {}, safeText(why)), h('p', { class: 'small' }, 'Check: ', h('code', {}, safeText(check))));
+}
+
+/** Says what is known of the document. @param {boolean} confirmed @param {boolean} given */
+function verdict(confirmed, given) {
+  if (confirmed) return notice('ok', 'The evidence is valid, and this is its document');
+  return given
+    ? notice('warn', 'This document is not confirmed', 'The evidence passed its check, but may be for another file. Use ', h('code', {}, 'countersign verify --evidence'), ' in the file’s format.')
+    : notice('info', 'The evidence is valid', 'Add the document to see whether it is the one that was signed.');
+}
+
+/** @param {File} file */
 async function describe(file) {
   /** @type {Record<string, string>} */
   const digests = {};
@@ -96,19 +124,15 @@ function compareInFormat(copy, { size, digest, evidence: { name, algorithm, file
   return compareCopy(copy, { name, purpose: 'document', alg: algorithm, size, digest, subject, form: 'content', content: null, spki: '', fingerprints: null });
 }
 
-/** @param {Report} found @param {import('../core/copy.js').Finding} [finding] */
-function report(found, finding) {
+/** @param {Report} found @param {import('../core/copy.js').Finding} [finding] @param {boolean} [given] true if a document was chosen */
+function report(found, finding, given = Boolean(finding)) {
   if (finding?.verdict === 'differs') return notice('bad', 'This is not the signed document', safeText(sentence(finding.why ?? '')));
-  if (!found.good) return notice('bad', ['request:digest', 'evidence:subject'].includes(found.check) ? 'This is not the signed document' : 'The check failed', safeText(found.detail));
+  if (!found.good) return failure(found);
   const { name, key, algorithm, requester, request, record, released, devices, under, note } = found.evidence;
   const comments = new Map(devices.flatMap((device) => device.approvals).flatMap((one) => Object.entries(one.comments ?? {}))
     .map(([author, text]) => [`${author} ${text}`, { author, text }]));
   return [
-    found.documentChecked || finding?.verdict === 'matches'
-      ? notice('ok', 'The evidence is valid, and this is its document')
-      : notice('info', 'The evidence is valid', finding
-        ? ['The document cannot be compared here. Use ', h('code', {}, 'countersign verify --evidence'), '.']
-        : 'Add the document to see whether it is the one that was signed.'),
+    verdict(found.documentChecked || finding?.verdict === 'matches', given),
     unseenNotice(under?.kind),
     fileCard(found.evidence.file, finding?.verdict === 'matches' && finding.confirmed),
     card('Signature', facts([

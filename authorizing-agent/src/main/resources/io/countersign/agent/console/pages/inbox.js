@@ -108,7 +108,7 @@ export async function inboxPage({ session, signal }) {
       row.described = parts.length;
       describeParts(row, parts);
     }
-    drawRow(row, release, parts, me, seatOf(row.view));
+    drawRow(session.ring, row, release, parts, me, seatOf(row.view));
   }
 
   /** Adds the headlines that a release's title would hide, such as a certificate's. @param {Row} row @param {RequestView[]} parts */
@@ -228,13 +228,14 @@ function group(title, redraw) {
 }
 
 /**
+ * @param {import('../core/ring.js').Ring} ring
  * @param {Row} row
  * @param {Release | undefined} release
  * @param {RequestView[]} parts all requests for which the row stands
  * @param {string} me
  * @param {string} [seat]
  */
-function drawRow(row, release, parts, me, seat = me) {
+function drawRow(ring, row, release, parts, me, seat = me) {
   const { view, check } = row;
   const drawn = JSON.stringify([parts, check, release?.id, row.broken, row.kinds, Math.floor(Date.now() / 60_000)]);
   if (drawn === row.drawn) return;
@@ -259,9 +260,9 @@ function drawRow(row, release, parts, me, seat = me) {
         safeText(release ? sentence(keysOf(release.parts)) : `Key ${view.key}`), ' · asked by ', safeText(view.requester), ' ', time(view.accepted)),
       signed && signed.job && h('span', { class: 'says muted small' }, 'CI job', jobFacts(signed.job).map(([, value]) => [' · ', value])),
       !release && row.broken && h('span', { class: 'says refusal small' }, 'Its release fails the check: ', safeText(row.broken)),
-      othersRefusals(parts, me).map(({ agent, reason }) => refusalLine(agent, reason))),
+      othersRefusals(parts, me).map(({ agent, reason }) => refusalLine(ring, agent, reason))),
     h('span', { class: 'row' }, check === 'failed' ? badge(mark, 'bad') : [own, view.state !== 'collecting' && stateBadge(view)]),
-    h('span', { class: 'standing muted small' }, approvals(view), h('span', {}, 'Expires ', time(view.notAfter))));
+    h('span', { class: 'standing muted small' }, approvals(view), !isOver(view) && h('span', {}, 'Expires ', time(view.notAfter))));
 }
 
 /**

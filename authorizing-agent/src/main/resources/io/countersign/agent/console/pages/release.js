@@ -63,7 +63,7 @@ export async function releaseSheet({ session, signal }, release, parts, acting) 
       return list.compare(files, watch);
     },
     forget: () => [round, list].forEach((each) => each?.forget()),
-    several: true, csr: false, spoken: null, onMatch: judge, signal,
+    id: release.id, several: true, csr: false, spoken: null, onMatch: judge, signal,
   });
 
   /** @param {Match} found */
@@ -77,10 +77,11 @@ export async function releaseSheet({ session, signal }, release, parts, acting) 
     }));
   }
   judge('none');
+  copies.recall();
   inbox.watchAll(own, standing.show, (error) => (error instanceof CheckFailed ? replaceFailed(page, first.id, error) : standing.fail(error)), signal);
 
   const page = h('div', { class: 'stack' }, back(),
-    pageHead(safeText(headline), askedLine(own)), standing.notices,
+    pageHead(safeText(headline), askedLine(own, standing.timing)), standing.notices,
     rest.length > 0 && notice('info', `Your decision covers ${own.length} of the release’s ${release.parts.length} parts`,
       `It does not cover ${keysOf(rest)}, whose files are not shown here.`),
     h('div', { class: 'split sheet' },

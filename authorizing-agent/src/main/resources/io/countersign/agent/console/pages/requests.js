@@ -38,7 +38,7 @@ export async function requestsPage(visit) {
   const ask = async () => (await search(session, { ...filters, after }).catch(notFound)) ?? latest(visit);
   const results = await polled(signal, ask, ({ requests, next, ...rest }) => [
     'partial' in rest && notice('warn', 'The coordinator cannot search until it is upgraded', 'These are its latest requests, without your filters.'),
-    card(null, requests.length ? listing(requests) : nothing(Boolean(queryOf(filters))),
+    card(null, requests.length ? listing(session.ring, requests) : nothing(Boolean(queryOf(filters))),
       (after || next) && h('div', { class: 'row' }, after && h('a', { class: 'button', href: searchAddress(typed) }, 'Newest'),
         next && h('a', { class: 'button', href: searchAddress({ ...typed, after: next }) }, 'Older'))),
   ], () => Boolean(after)).catch((error) => [errorNotice(error), h('div', {}, button('Try again', visit.reload))]);
@@ -61,12 +61,12 @@ const nothing = (filtered) => (filtered
   ? empty('No request matches', h('a', { href: '#/requests' }, 'Show all requests'))
   : empty('No requests', 'A requester makes one with ', h('code', {}, 'countersign sign FILE'), '.'));
 
-/** @param {Omit<Entry, 'purpose' | 'under'>[]} entries */
-const listing = (entries) => table('Requests', ['Request', 'Key', 'Asked by', 'Approved by', 'Time', 'State'], entries.map((entry) => {
+/** @param {import('../core/ring.js').Ring} ring @param {Omit<Entry, 'purpose' | 'under'>[]} entries */
+const listing = (ring, entries) => table('Requests', ['Request', 'Key', 'Asked by', 'Approved by', 'Time', 'State'], entries.map((entry) => {
   const origin = [entry.job.repository, entry.job.tag ?? entry.job.branch].filter(Boolean).join(' ');
   return [
     [h('a', { href: `#/timeline/${encodeURIComponent(entry.id)}` }, safeText(titleOf(entry))), fileLine(entry.file),
-      entry.note && h('div', { class: 'muted small' }, safeText(entry.note)), ...entry.refusals.map((one) => refusalLine(who(one), one.text))],
+      entry.note && h('div', { class: 'muted small' }, safeText(entry.note)), ...entry.refusals.map((one) => refusalLine(ring, one.name, one.text, who(one)))],
     h('span', { class: 'whole' }, safeText(entry.key)),
     [h('span', { class: 'whole' }, safeText(entry.requester)), origin && h('div', { class: 'muted small' }, safeText(origin))],
     [safeText(entry.approvals.map(who).join(', ') || '–'), entry.underKind === 'grant' && h('div', {}, badge('Unseen, under a grant', 'warn'))],

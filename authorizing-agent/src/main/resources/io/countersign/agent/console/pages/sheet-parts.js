@@ -10,9 +10,10 @@ import { keysOf } from '../core/release.js';
 import { weakest } from '../core/seen.js';
 import { fileOf } from '../core/subject.js';
 import { hashWords } from '../core/words.js';
-import { dateTime, fill, h, safeText, time } from '../ui/dom.js';
+import { dateTime, fill, h, safeText } from '../ui/dom.js';
 import { card, facts, icon, notice, pageHead } from '../ui/parts.js';
 import { sentence, sizeOf } from './document.js';
+import { isOver } from './progress.js';
 import { member } from './standing.js';
 
 /** @import {CheckFailed} from '../core/errors.js' */
@@ -27,11 +28,10 @@ export const ASKS_FOR_COPY = /: check your own cop(y|ies)$/;
 
 export const back = () => h('a', { class: 'back', href: '#/inbox' }, 'Inbox');
 
-/** Returns the line below the title: the keys, the requester and the earliest expiry. @param {Opened[]} all */
-export function askedLine(all) {
-  const end = Math.min(...all.map(({ request }) => request.notAfter));
+/** Returns the line below the title: the keys, the requester, and the expiry or end. @param {Opened[]} all @param {Node} timing */
+export function askedLine(all, timing) {
   return [all.length === 1 ? 'Key ' : 'Keys ', h('strong', {}, all.map(({ request }) => request.key).join(', ')),
-    ' · asked by ', h('strong', {}, all[0].request.requester), ` · ${end * 1000 > Date.now() ? 'expires' : 'ended'} `, time(end)];
+    ' · asked by ', h('strong', {}, all[0].request.requester), ' · ', timing];
 }
 
 /** Returns the data of a request's key that a comparison needs. @param {Ring} ring @param {{key: string}} request @param {Review | null} described */
@@ -118,7 +118,7 @@ export function signedFacts(ring, { id, request, follows }) {
  */
 export function checks(ring, all, described, further) {
   const [{ request, job }] = all;
-  const lacking = all.filter(({ content }) => !content);
+  const lacking = all.filter((one) => !one.content && (one.request.form === 'digest' || !isOver(one.view)));
   const chains = all.flatMap(({ follows }) => Object.entries(follows)).filter(([, names]) => names.length > 0)
     .map(([device, names]) => `At ${device}, yours follows the approval of ${names.map((name) => member(ring, name)).join(', then ')}`);
   /** @type {(text: string, tone?: string) => HTMLElement} */
@@ -127,7 +127,7 @@ export function checks(ring, all, described, further) {
     line(`The ring’s records are genuine, up to number ${ring.sequence}`),
     line(job ? `The CI system identifies this job as requester ${request.requester}` : `Requester ${request.requester} signed this name, key and digest`),
     further && line(further),
-    lacking.length < all.length && line('The enclosed bytes have the signed digest'),
+    all.some(({ content }) => content) && line('The enclosed bytes have the signed digest'),
     lacking.length > 0 && line(`No document came with the request${all.length > 1 ? ` for ${keysOf(lacking)}` : ''}`, 'warn'),
     fileOf(request).format && line('Only your own copy shows which file the signed bytes were made from', 'info'),
     [...new Set(chains)].map((text) => line(text)),

@@ -112,16 +112,17 @@ export async function sheet({ session, signal, reload }, part, acting, broken = 
   const aboutKey = (batch ?? [{ ...request, content }]).every((one) => isKeySignature(one) && !needsCopy(one));
   /** @type {ReturnType<typeof copiesCard> | null} */
   const copies = grant || aboutKey || ['admin', 'unlock', 'unwrap'].includes(request.purpose) ? null : copiesCard({
-    compare: list?.compare ?? (csr ? csrCopy(judgeCsr, single) : single), forget: list?.forget,
+    id: opened.id, compare: list?.compare ?? (csr ? csrCopy(judgeCsr, single) : single), forget: list?.forget,
     several: Boolean(batch), csr, spoken: request.size < 0 ? request : null, onMatch, signal,
   });
+  copies?.recall();
   // A file in a format is judged by its copy more than by the signed bytes.
   const copyFirst = Boolean(file.format);
   const origin = [jobCard(opened.job), linksCard(opened)];
   const page = h('div', { class: 'stack' }, back(),
     pageHead(safeText(headline), [
       request.purpose === 'document' && !headline.includes(file.name) && [safeText(file.name), ' · '],
-      askedLine([opened])]),
+      askedLine([opened], standing.timing)]),
     broken && !isOver(opened.view) && notice('bad', 'This batch is named as part of a release that fails its check',
       h('p', {}, safeText(sentence(broken)), '. If that lasts, refuse it, and have the requester ask again.'), button('Check again', reload)),
     standing.notices, !list && warned,

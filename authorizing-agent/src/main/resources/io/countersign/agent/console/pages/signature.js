@@ -1,5 +1,6 @@
 // One of a person's own requests: its progress, and then its signature, certificate or revocation.
 import { titleOf } from '../core/certificates.js';
+import { reasonText, refusalText } from '../core/codes.js';
 import { cancel, fileName, formatOf, needsSource, showOwn, signatureFile, sourceAgain } from '../core/requesting.js';
 import { h, safeText, time } from '../ui/dom.js';
 import { button, card, dialog, facts, field, form, notice, pageHead } from '../ui/parts.js';
@@ -41,7 +42,8 @@ export function signaturePage(visit) {
 }
 
 /** @param {Visit} visit @param {Own} own */
-const fileOutcome = (visit, own) => (own.view.signature ? download(visit, own) : notice('bad', 'This file was not signed', safeText(own.view.reason)));
+const fileOutcome = (visit, own) => (own.view.signature ? download(visit, own)
+  : notice('bad', 'This file was not signed', safeText(reasonText(visit.session.ring, own.view.reason))));
 
 /** @param {Visit} visit @param {Own} own @param {string} listedIn the page that lists the request */
 function waiting({ session, reload }, { signed, view }, listedIn) {
@@ -50,8 +52,8 @@ function waiting({ session, reload }, { signed, view }, listedIn) {
     confirm: 'Withdraw', danger: true, action: () => cancel(session, signed),
   });
   return card('Not signed yet', approvals(view),
-    view.people.declined.filter((one) => one.lasting).map((one) => notice('warn', safeText(`${one.agent} refused`), safeText(one.reason))),
-    h('p', {}, safeText(view.missing.replace(/^(?:people|approvers) [^;]*; waits/, 'It waits'))),
+    view.people.declined.filter((one) => one.lasting).map((one) => notice('warn', safeText(`${one.agent} refused`), safeText(refusalText(session.ring, one.agent, one.reason)))),
+    h('p', {}, safeText(reasonText(session.ring, view.missing).replace(/^(?:people|approvers) [^;]*; waits/, 'It waits'))),
     h('p', { class: 'muted' }, 'The request expires ', time(view.notAfter), `. You can sign out, and find it later under ${listedIn}.`),
     h('div', { class: 'row' }, button('Withdraw the request', async () => (await confirm()) && reload())));
 }

@@ -1,11 +1,12 @@
 // One request of any requester: its timeline and, once it has ended, its sheet and its evidence. Read-only.
 import { fromBase64 } from '../core/bytes.js';
+import { afterCode, reasonText, refusalText } from '../core/codes.js';
 import { unseen, who } from '../core/csv.js';
 import { hashOf } from '../core/digest.js';
 import { CheckFailed } from '../core/errors.js';
 import { notFound, overview, titleOf, verified } from '../core/history.js';
 import { FILE_PURPOSES, fileOf, plainName } from '../core/subject.js';
-import { dateTime, duration, fill, h, safeText, time, withoutCodes } from '../ui/dom.js';
+import { dateTime, duration, fill, h, safeText, time } from '../ui/dom.js';
 import { button, card, empty, errorNotice, facts, notice, pageHead, save } from '../ui/parts.js';
 import { jobCard, linksCard, noteCard, says } from './context.js';
 import { sentence, sizeOf } from './document.js';
@@ -15,9 +16,11 @@ import { live } from './live.js';
 import { approvals, isOver, stateBadge } from './progress.js';
 import { backToRequests } from './requests.js';
 import { seenFacts } from './seen.js';
+import { member } from './standing.js';
 
 /** @import {Decision, Ended, Entry, Step} from '../core/history.js' */
 /** @import {RequestView} from '../core/request.js' */
+/** @import {Ring} from '../core/ring.js' */
 /** @import {Visit} from './routes.js' */
 /** @typedef {{view: RequestView, timeline: Step[]}} Course */
 
@@ -26,7 +29,7 @@ const STEPS = {
   accepted: ['Accepted', 'info'],
   covered: ['Covered by a batch or grant', 'info'],
   approved: ['Approved', 'ok'],
-  declined: ['Declined for now', 'warn'],
+  declined: ['Declined', 'bad'],
   refused: ['Refused', 'bad'],
   withdrawn: ['Approval withdrawn', 'warn'],
   attempt: ['Devices asked to sign', 'info'],
@@ -60,6 +63,7 @@ export async function timelinePage(visit) {
 
 /** @param {Visit} visit @param {string} id @param {boolean} wasOpen */
 function livePage(visit, id, wasOpen) {
+  const { ring } = visit.session;
   return live(visit, `/requests/${id}`, (/** @type {Course} */ { view, timeline }) => [
     backToRequests(),
     pageHead(safeText(plainName(view.name)), [stateBadge(view), ' As the coordinator reports it.'], isOver(view)
@@ -67,12 +71,12 @@ function livePage(visit, id, wasOpen) {
       : !visit.session.viewer && h('a', { class: 'button', href: `#/request/${id}` }, 'Open the sheet')),
     culpritNotices(view.culprits), view.people.text.endsWith(unseen('grant')) && unseenNotice('grant'),
     h('div', { class: 'split' },
-      card('Timeline', h('ol', { class: 'timeline' }, timeline.map((step) => stepItem(step, view.accepted)),
-        !isOver(view) && view.missing && h('li', { class: 'neutral' }, h('strong', {}, 'Now'), h('div', { class: 'muted' }, safeText(sentence(withoutCodes(view.missing))))))),
+      card('Timeline', h('ol', { class: 'timeline' }, timeline.map((step) => stepItem(ring, step, view.accepted)),
+        !isOver(view) && view.missing && h('li', { class: 'neutral' }, h('strong', {}, 'Now'), h('div', { class: 'muted' }, safeText(sentence(reasonText(ring, view.missing))))))),
       card('Request', facts([
         ['Key', safeText(view.key)], ['Asked by', safeText(view.requester)], ['Signed bytes', sizeOf(view.size)], ['Approvals', approvals(view)],
         view.ended ? ['Took', elapsed(view.ended - view.accepted)] : ['Expires', time(view.notAfter)],
-        view.reason && ['Reason', safeText(withoutCodes(view.reason))],
+        view.reason && ['Reason', safeText(reasonText(ring, view.reason))],
         ['Digest', h('code', {}, safeText(view.digest))], ['Id', h('code', {}, safeText(view.id))],
       ]))),
   ]);
@@ -81,6 +85,7 @@ function livePage(visit, id, wasOpen) {
 /** @param {Visit} visit @param {string} id @param {Ended} ended @param {RequestView['culprits']} culprits */
 async function endedPage(visit, id, ended, culprits) {
   const { entry, timeline } = ended;
+  const { ring } = visit.session;
   let signed;
   try {
     signed = ended.request ? await verified(visit.session, id, ended) : null;
@@ -106,18 +111,20 @@ async function endedPage(visit, id, ended, culprits) {
           !signed && entry.note && ['Note', safeText(entry.note)],
         ]), signed && h('p', { class: 'muted small' }, `This page has verified the requester’s signature, under record ${signed.record} of the ring.`)),
         signed && noteCard(signed), jobCard(signed ? signed.job : entry.job), signed && linksCard(signed)),
-      h('section', { class: 'card claim stack' }, h('h2', {}, 'The coordinator’s claim'), decisions(entry),
-        timeline.length > 0 && h('ol', { class: 'timeline' }, timeline.map((step) => stepItem(step, entry.accepted))))));
+      h('section', { class: 'card claim stack' }, h('h2', {}, 'The coordinator’s claim'), decisions(ring, entry),
+        timeline.length > 0 && h('ol', { class: 'timeline' }, timeline.map((step) => stepItem(ring, step, entry.accepted))))));
 }
 
-/** @param {Entry} entry */
-function decisions(entry) {
+/** @param {Ring} ring @param {Entry} entry */
+function decisions(ring, entry) {
+  /** @param {Decision} one */
+  const author = (one) => (ring.agent(one.name) && ring.kind(one.name) === 'machine' ? member(ring, one.name) : who(one));
   /** @param {Decision[]} all */
-  const list = (all) => all.map((one) => (one.text ? says({ author: who(one), text: withoutCodes(one.text) }) : h('div', {}, safeText(who(one)))));
+  const list = (all) => all.map((one) => (one.text ? says({ author: author(one), text: one.text }) : h('div', {}, safeText(author(one)))));
   return facts([
     [entry.underKind === 'grant' ? 'Approved the grant' : 'Approved', entry.approvals.length ? list(entry.approvals) : 'Nobody'], ...seenFacts(entry.approvals.map((one) => ({ ...one, name: who(one) }))),
-    entry.refusals.length > 0 && ['Refused', list(entry.refusals)],
-    entry.reason && ['Reason', safeText(withoutCodes(entry.reason))], ['Took', elapsed(entry.ended - entry.accepted)],
+    entry.refusals.length > 0 && ['Refused', list(entry.refusals.map((one) => ({ ...one, text: refusalText(ring, one.name, one.text) })))],
+    entry.reason && ['Reason', safeText(reasonText(ring, entry.reason))], ['Took', elapsed(entry.ended - entry.accepted)],
   ]);
 }
 
@@ -148,22 +155,26 @@ function evidenceCard({ session, signal }, id, name) {
 /** @param {import('./evidence.js').Report | Error} report @param {string} id */
 function verdict(report, id) {
   if (report instanceof Error) return notice('warn', 'The console’s server could not check it', safeText(report.message));
-  if (!report.good) return notice('bad', 'The evidence failed its check', safeText(report.detail));
+  if (!report.good) return notice('bad', 'The evidence failed its check', safeText(sentence(afterCode(report.check, report.detail))));
   const { request, record, devices, under } = report.evidence;
   if (request !== id) return notice('bad', 'The coordinator sent the evidence of another request', 'Tell your administrator.');
   return [notice('ok', 'The evidence is valid', `The console’s server checked it under record ${record}, without the document.`), signersTable(devices, under?.kind)];
 }
 
-/**
- * @param {Step} step
- * @param {number} start
- */
-function stepItem({ time: when, what, who, devices, detail }, start) {
+/** A step of an approver has their own words, and any other step the coordinator's. @param {Ring} ring @param {Step} step */
+function detailOf(ring, { what, who, detail }) {
+  if (!who) return reasonText(ring, detail);
+  return what === 'declined' ? refusalText(ring, who, detail) : detail;
+}
+
+/** @param {Ring} ring @param {Step} step @param {number} start */
+function stepItem(ring, step, start) {
+  const { time: when, what, who, devices, detail } = step;
   const [title, tone] = Object.hasOwn(STEPS, what) ? STEPS[what] : [sentence(what), 'neutral'];
   const by = who && (what === 'accepted' ? ` from ${who}` : ` by ${who}`);
   return h('li', { class: tone },
     h('div', { class: 'row between' }, h('strong', {}, safeText(title + by)),
       h('span', { class: 'muted small', title: dateTime(when) }, what === 'accepted' ? dateTime(when) : `after ${elapsed(when - start)}`)),
     devices.length > 0 && h('div', { class: 'muted' }, safeText(`${devices.length === 1 ? 'Device' : 'Devices'} ${devices.join(', ')}`)),
-    detail && h('div', { class: 'muted' }, safeText(withoutCodes(detail))));
+    detail && h('div', { class: 'muted' }, safeText(detailOf(ring, step))));
 }

@@ -92,12 +92,6 @@ export function safeText(text, { multiline = false } = {}) {
   return element;
 }
 
-/**
- * Removes the codes of checks, such as `approval:chain: `, from a node's sentence.
- * @param {string} text
- */
-export const withoutCodes = (text) => text.replace(/(?<=^|[ (])[a-z][a-z0-9-]*(:[a-z][a-z0-9-]*)+: /g, '');
-
 const DATE_TIME = new Intl.DateTimeFormat('en-GB', {
   day: 'numeric', month: 'short', year: 'numeric', hour: '2-digit', minute: '2-digit', timeZoneName: 'short',
 });

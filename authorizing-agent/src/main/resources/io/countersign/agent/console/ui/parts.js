@@ -1,5 +1,6 @@
 // The components that all pages share. Their styles are in style/base.css.
-import { announce, fill, h, s, safeText, withoutCodes } from './dom.js';
+import { withoutCodes } from '../core/codes.js';
+import { announce, fill, h, s, safeText } from './dom.js';
 
 /** @typedef {import('./dom.js').Child} Child */
 /** @typedef {'ok' | 'warn' | 'bad' | 'info' | 'neutral'} Tone */
