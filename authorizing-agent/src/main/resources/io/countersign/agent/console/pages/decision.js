@@ -44,9 +44,9 @@ function byKey(some, textOf) {
 
 /** A device's offer to unlock may arrive after the sheet, so the record counts too. @param {State} part */
 function unlocking({ inbox, opened: { unlocks, request } }) {
-  const locked = inbox.ring.policy.custody.keys.some(({ name, unlock }) => name === request.key && unlock === 'request');
-  if (unlocks.length === 0 && !locked) return [];
-  return [`Approving also unlocks the share of key ${request.key} at ${unlocks.join(', ') || 'each of your devices that asks'}${request.purpose === 'unlock' ? '' : ', for this request'}.`];
+  const locked = inbox.ring.policy.custody.keys.some(({ name, unlock }) => name === request.key && unlock !== 'file');
+  if (unlocks.length === 0) return locked ? [`If a device asks for it, approving also unlocks the share of key ${request.key} there.`] : [];
+  return [`Approving also unlocks the share of key ${request.key} at ${unlocks.join(', ')}${request.purpose === 'unlock' ? '' : ', for this request'}.`];
 }
 
 /** @param {State} part */
