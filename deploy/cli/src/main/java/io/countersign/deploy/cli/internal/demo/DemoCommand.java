@@ -45,7 +45,7 @@ import picocli.CommandLine.Parameters;
           + " FILE.public.pem. The devices that it kills are separate processes; the other nodes share one.",
       "Example: countersign demo README.md",
       "Example: countersign demo README.md --console",
-      "Exit codes: 0 every step worked; 1 local error; 2 a step failed."
+      "Exit codes: 0 every step worked; 1 local error; 2 a step failed; 3 you refused in the console."
     },
     mixinStandardHelpOptions = true)
 public final class DemoCommand implements Callable<Integer> {
