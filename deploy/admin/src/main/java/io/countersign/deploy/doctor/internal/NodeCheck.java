@@ -162,13 +162,13 @@ final class NodeCheck {
       ErasingNotice.lines(ring, config)
           .forEach(line -> parts.add(Diagnoses.of("guard", Verdict.NOTE, line)));
       if (config.part() instanceof NodeConfig.CoordinatorPart coordinator) {
+        PeerCheck peers = new PeerCheck(new Network());
+        parts.addAll(peers.proxies(ring, coordinator.proxies()));
         coordinator
             .database()
             .ifPresentOrElse(
                 part -> parts.add(database(part, ring)),
-                () ->
-                    parts.addAll(
-                        new PeerCheck(new Network()).of(ring, config.node(), coordinator.peers())));
+                () -> parts.addAll(peers.of(ring, config.node(), coordinator.peers())));
       }
       if (config.part() instanceof NodeConfig.AgentsPart agents) {
         ConsoleCheck.of(config.node(), agents.console(), ring).ifPresent(parts::add);

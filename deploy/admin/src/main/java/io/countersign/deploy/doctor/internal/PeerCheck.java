@@ -8,12 +8,16 @@ import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.internal.net.Network;
+import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
-/** Checks that a coordinator's host reaches the API ports over which its journal is replicated. */
+/**
+ * Checks that coordinators' hosts can call each other's API, over which the journal is replicated.
+ */
 record PeerCheck(Network network) {
   /**
    * Returns a note for each other coordinator whose cluster port answers while its API does not.
@@ -39,12 +43,36 @@ record PeerCheck(Network network) {
     return notes;
   }
 
+  /**
+   * Returns a fault for each proxy with the address of a coordinator's host. Commands and
+   * coordinators call from there without the PROXY header that the API demands of a proxy.
+   */
+  List<Diagnosis> proxies(Ring ring, Set<InetAddress> proxies) {
+    if (proxies.isEmpty()) {
+      return List.of();
+    }
+    return ring.inForce(Role.COORDINATOR).stream()
+        .flatMap(coordinator -> addresses(Endpoint.parse(coordinator.address())).stream())
+        .filter(proxies::contains)
+        .distinct()
+        .map(
+            address ->
+                Diagnoses.wrong(
+                    "proxies",
+                    "coordinator.proxies lists %s, the address of a coordinator's host, so the API refuses commands and coordinators there: let the proxy connect from another address, and list that"
+                        .formatted(address.getHostAddress())))
+        .toList();
+  }
+
   private boolean accepts(Endpoint at) {
+    return addresses(at).stream().anyMatch(address -> network.accepts(address, at.port()));
+  }
+
+  private List<InetAddress> addresses(Endpoint at) {
     try {
-      return network.addresses(at.host()).stream()
-          .anyMatch(address -> network.accepts(address, at.port()));
+      return network.addresses(at.host());
     } catch (UnknownHostException e) {
-      return false;
+      return List.of();
     }
   }
 }

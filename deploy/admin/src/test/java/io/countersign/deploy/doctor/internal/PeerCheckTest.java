@@ -8,8 +8,10 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.net.Network;
 import io.countersign.protocol.testing.TestRing;
 import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PeerCheckTest {
@@ -36,6 +38,18 @@ class PeerCheckTest {
         .singleElement()
         .asString()
         .contains("coordinator-3 runs", ":" + (CLUSTER_PORT + 1));
+  }
+
+  @Test
+  void aProxyMustNotShareACoordinatorsAddress() throws UnknownHostException {
+    PeerCheck check = new PeerCheck(new Network());
+    String host = Endpoint.parse(RING.party("coordinator-3").orElseThrow().address()).host();
+
+    assertThat(check.proxies(RING, Set.of(InetAddress.getByName("192.0.2.20")))).isEmpty();
+    assertThat(check.proxies(RING, Set.of(InetAddress.getByName(host))))
+        .singleElement()
+        .extracting(Diagnosis::verdict)
+        .hasToString("WRONG");
   }
 
   @Test
