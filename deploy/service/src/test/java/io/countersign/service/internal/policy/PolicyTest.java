@@ -154,6 +154,13 @@ class PolicyTest {
   }
 
   @Test
+  void aSignedPolicyWithRequireDataIsStillRead() {
+    for (String line : List.of("require-data = true\n", "require-data = false\n")) {
+      assertThat(PolicyReader.parse(line + ExamplePolicy.text("a", "b")).domain()).isEqualTo("a");
+    }
+  }
+
+  @Test
   void outputThatNobodyCanOpenIsAWarning() {
     assertThat(Consistency.warnings(PolicyReader.parse(ExamplePolicy.text("a", "b")))).isEmpty();
     String text = TEXT.replace("invoice, label = invoices", "invoice, label = other");
