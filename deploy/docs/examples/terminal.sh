@@ -40,7 +40,7 @@ verify latest "$(text delivery latest)" issuer.jwk
 
 # Each piece is the ciphertext and tag of a JWE, whose IV is the piece's number.
 printf '{"kty":"oct","k":"%s"}' "$(text delivery key)" >"$tmp/key"
-get "$mirror/$(text delivery file)" | split -b $((1024 * 1024 + 16)) -d -a 12 - "$tmp/piece."
+get --location "$mirror/$(text delivery file)" | split -b $((1024 * 1024 + 16)) -d -a 12 - "$tmp/piece."
 for piece in "$tmp"/piece.*; do
   printf '%s..%s.%s.%s' "$(printf '{"alg":"dir","enc":"A256GCM"}' | b64)" "$(printf %s "${piece##*.}" | b64)" \
     "$(head -c -16 "$piece" | b64)" "$(tail -c 16 "$piece" | b64)" |

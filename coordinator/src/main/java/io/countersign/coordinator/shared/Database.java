@@ -1,6 +1,7 @@
 package io.countersign.coordinator.shared;
 
 import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.internal.io.PostgresLog;
 import io.countersign.protocol.internal.io.TimedSockets;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -68,6 +69,7 @@ public record Database(String url, String user, String password, String life) {
       throw new IllegalArgumentException(
           "the database must be PostgreSQL, with a URL that begins with " + SCHEME);
     }
+    PostgresLog.hideUrls();
   }
 
   /**

@@ -1,5 +1,7 @@
 package io.countersign.admin;
 
+import io.countersign.protocol.internal.text.AddressSecrets;
+
 /** An expected failure. Its message names the cause and the next step; programs read its reason. */
 public class AdminException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -21,7 +23,7 @@ public class AdminException extends RuntimeException {
   private final Reason reason;
 
   public AdminException(Reason reason, String message) {
-    super(message);
+    super(AddressSecrets.hide(message));
     this.reason = reason;
   }
 

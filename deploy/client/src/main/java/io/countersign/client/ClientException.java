@@ -1,5 +1,7 @@
 package io.countersign.client;
 
+import io.countersign.protocol.internal.text.AddressSecrets;
+
 /** A failed API call: no coordinator was reachable, or it answered with an error. */
 public final class ClientException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -8,7 +10,7 @@ public final class ClientException extends RuntimeException {
   private final int status;
 
   public ClientException(String code, int status, String message) {
-    super(message);
+    super(AddressSecrets.hide(message));
     this.code = code;
     this.status = status;
   }

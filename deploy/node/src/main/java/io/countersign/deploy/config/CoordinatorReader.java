@@ -5,6 +5,7 @@ import io.countersign.coordinator.shared.Database;
 import io.countersign.deploy.config.NodeConfig.CoordinatorPart;
 import io.countersign.deploy.config.internal.HoconFields;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.internal.text.AddressSecrets;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
@@ -89,6 +90,8 @@ final class CoordinatorReader {
     String url = fields.text("url");
     if (!url.startsWith(Database.SCHEME)) {
       problems.add(block + ".database.url must begin with " + Database.SCHEME);
+    } else if (AddressSecrets.hasLogin(url)) {
+      problems.add(block + ".database.url takes no login: give it in user and password-file");
     }
     NodeConfig.DatabasePart database =
         new NodeConfig.DatabasePart(url, fields.text("user"), fields.path("password-file"));

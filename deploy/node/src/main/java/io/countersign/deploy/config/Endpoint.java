@@ -1,5 +1,8 @@
 package io.countersign.deploy.config;
 
+import io.countersign.protocol.internal.text.AddressSecrets;
+import java.util.List;
+
 /**
  * A network address.
  *
@@ -14,6 +17,9 @@ public record Endpoint(String host, int port) {
     if (host.isBlank()) {
       throw new IllegalArgumentException("host is empty");
     }
+    if (AddressSecrets.hasLogin(host)) {
+      throw new IllegalArgumentException("host takes no user name or password");
+    }
     if (port < 1 || port > 65535) {
       throw new IllegalArgumentException("port must be in 1..65535, got " + port);
     }
@@ -27,7 +33,8 @@ public record Endpoint(String host, int port) {
   public static Endpoint parse(String text) {
     int colon = text.lastIndexOf(':');
     if (colon < 1 || !text.substring(colon + 1).matches("[0-9]{1,5}")) {
-      throw new IllegalArgumentException("need host:port, got '" + text + "'");
+      throw new IllegalArgumentException(
+          AddressSecrets.hide("need host:port, got '" + text + "'", List.of(text)));
     }
     return new Endpoint(text.substring(0, colon), Integer.parseInt(text.substring(colon + 1)));
   }

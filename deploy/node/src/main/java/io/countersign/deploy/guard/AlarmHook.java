@@ -5,6 +5,7 @@ import io.countersign.deploy.notify.internal.Webhook;
 import io.countersign.device.Alarm;
 import io.countersign.device.AlarmSink;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.text.AddressSecrets;
 import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
@@ -91,7 +92,7 @@ public final class AlarmHook implements AlarmSink, AutoCloseable {
     String id = "msg_" + UUID.randomUUID();
     byte[] json = Json.write(body);
     if (!queue.offer(
-        "an alarm", Webhook.origin(hook), () -> webhook.post(hook, secret, id, json))) {
+        "an alarm", AddressSecrets.origin(hook), () -> webhook.post(hook, secret, id, json))) {
       leftOut.addAndGet(body.leftOut() + 1);
     }
   }

@@ -34,11 +34,11 @@ public final class Causes {
   private Causes() {}
 
   /**
-   * Returns the failure's message, completed where it does not state the cause. It is not
-   * sanitized: see {@link Printable#cause}.
+   * Returns the failure's message, completed where it does not state the cause, and without {@link
+   * AddressSecrets}. It is not otherwise sanitized: see {@link Printable#cause}.
    */
   public static String of(Throwable failure) {
-    return CLASS_PREFIX.matcher(describe(failure, MAX_DEPTH)).replaceAll("");
+    return AddressSecrets.hide(CLASS_PREFIX.matcher(describe(failure, MAX_DEPTH)).replaceAll(""));
   }
 
   private static String describe(Throwable failure, int depth) {

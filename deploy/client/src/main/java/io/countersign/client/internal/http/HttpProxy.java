@@ -1,13 +1,10 @@
 package io.countersign.client.internal.http;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.Authenticator;
 import java.net.InetSocketAddress;
 import java.net.PasswordAuthentication;
 import java.net.Proxy;
-import java.util.Base64;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,8 +21,6 @@ record HttpProxy(String host, int port, Optional<String> login) {
       Pattern.compile(
           "(?i)(?:http://|(?![a-z0-9]+://))(?:(.*)@)?([\\w.-]+|\\[[0-9a-f:.]+])(?::([0-9]{1,5}))?/?");
 
-  private static final Pattern ESCAPE = Pattern.compile("%(\\p{XDigit}{2})");
-
   /** No message quotes the value, which may hold a password. */
   static HttpProxy parse(String variable, String value) throws ProxyException {
     Matcher parts = FORM.matcher(value);
@@ -38,16 +33,7 @@ record HttpProxy(String host, int port, Optional<String> login) {
           "write " + variable + " as http://[USER:PASSWORD@]HOST:PORT; no other kind is supported");
     }
     return new HttpProxy(
-        parts.group(2), port, Optional.ofNullable(parts.group(1)).map(HttpProxy::decoded));
-  }
-
-  private static String decoded(String login) {
-    String pair = login.contains(":") ? login : login + ":";
-    return ESCAPE
-        .matcher(new String(pair.getBytes(UTF_8), ISO_8859_1))
-        .replaceAll(
-            hex ->
-                Matcher.quoteReplacement(Character.toString(Integer.parseInt(hex.group(1), 16))));
+        parts.group(2), port, Optional.ofNullable(parts.group(1)).map(BasicLogin::decoded));
   }
 
   Proxy address() {
@@ -56,8 +42,7 @@ record HttpProxy(String host, int port, Optional<String> login) {
 
   /** Returns the value of the header {@code Proxy-Authorization}. */
   Optional<String> authorization() {
-    return login.map(
-        pair -> "Basic " + Base64.getEncoder().encodeToString(pair.getBytes(ISO_8859_1)));
+    return login.map(BasicLogin::header);
   }
 
   /** Gives the login only to the proxy, and only once: Java would send a wrong one 20 times. */

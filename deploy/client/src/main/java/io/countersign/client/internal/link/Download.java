@@ -1,13 +1,13 @@
 package io.countersign.client.internal.link;
 
 import io.countersign.client.ClientException;
+import io.countersign.client.internal.http.WebAddress;
+import io.countersign.client.internal.http.WebDownload;
 import io.countersign.protocol.internal.link.LinkException;
-import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * pieces that the file already has, and reconnects as long as each connection brings a piece.
  */
 final class Download {
-  private final URI mirror;
+  private final WebAddress mirror;
   private final String name;
   private final long size;
   private final Pieces pieces;
@@ -34,7 +34,7 @@ final class Download {
    * @param size the package's, from its licence
    */
   Download(URI mirror, Delivery delivery, long size) {
-    this.mirror = mirror;
+    this.mirror = WebAddress.parse("--mirror", mirror.toString());
     this.name = delivery.file();
     this.size = size;
     this.pieces = new Pieces(delivery.packageKey());
@@ -84,11 +84,21 @@ final class Download {
     boolean fresh = in == null;
     try {
       if (in == null) {
-        in = connect(Pieces.encryptedSize(done));
+        in = Http.FILES.open(mirror.below("/" + name), Pieces.encryptedSize(done));
       }
       if (in.readNBytes(piece, 0, length) < length) {
         throw new EOFException("the file ends early");
       }
+    } catch (WebDownload.Refused e) {
+      throw new ClientException(
+          "unreachable",
+          0,
+          "the mirror %s does not give %s: %s%s"
+              .formatted(
+                  mirror,
+                  name,
+                  Http.cause(e, mirror),
+                  e.isAboutLogin() ? "" : "; copy that file there, or name another mirror"));
     } catch (IOException e) {
       disconnect();
       if (fresh) {
@@ -96,32 +106,10 @@ final class Download {
             "unreachable",
             0,
             "the mirror %s failed after %d of %d bytes (%s): run the command again to resume"
-                .formatted(mirror, done, size, Causes.of(e) + Http.hint(mirror)));
+                .formatted(mirror, done, size, Http.cause(e, mirror)));
       }
       receive(done, length);
     }
-  }
-
-  private InputStream connect(long offset) throws IOException {
-    HttpURLConnection connection = Http.open(mirror, "/" + name);
-    if (offset > 0) {
-      connection.setRequestProperty("Range", "bytes=" + offset + "-");
-    }
-    int status = connection.getResponseCode();
-    if (status != 200 && status != 206) {
-      connection.disconnect();
-      throw new ClientException(
-          "unreachable",
-          0,
-          "the mirror %s answers with status %d for %s: copy that file there, or name another mirror%s"
-              .formatted(mirror, status, name, Http.hint(mirror)));
-    }
-    in = connection.getInputStream();
-    if (status == 200) {
-      // This mirror knows no ranges.
-      in.skipNBytes(offset);
-    }
-    return in;
   }
 
   private void disconnect() {

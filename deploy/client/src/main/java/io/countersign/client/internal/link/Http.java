@@ -2,63 +2,65 @@ package io.countersign.client.internal.link;
 
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.http.Proxies;
+import io.countersign.client.internal.http.StreamedBody;
+import io.countersign.client.internal.http.TrustAdvice;
+import io.countersign.client.internal.http.WebAddress;
+import io.countersign.client.internal.http.WebClient;
+import io.countersign.client.internal.http.WebDownload;
 import io.countersign.deploy.tls.UnjudgedTls;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.internal.link.LinkException;
-import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.net.HttpURLConnection;
 import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.time.Duration;
-import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLHandshakeException;
 
 /**
- * A terminal's connections. The suites and the licence protect all content, so TLS certificates are
- * not validated. {@code HttpURLConnection} is used for its timeout on each read.
+ * A terminal's connections. The suites and the licence protect all content, so a TLS certificate is
+ * validated only if its server is to get a login.
  */
 final class Http {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final WebClient UNJUDGED =
+      new WebClient(TIMEOUT, client -> client.sslContext(UnjudgedTls.client()));
+
+  static final WebDownload FILES = new WebDownload(Http::client, TIMEOUT);
+
+  /** Loads Java's CAs only for a login. */
+  private static final class Validating {
+    static final WebClient CLIENT = new WebClient(TIMEOUT);
+  }
 
   private record Problem(String code, String detail) {}
 
   private Http() {}
 
-  static HttpURLConnection open(URI base, String path) throws IOException {
-    if (base.getHost() == null
-        || base.getRawQuery() != null
-        || !String.valueOf(base.getScheme()).matches("https?")) {
-      throw new IllegalArgumentException(base + " is no address: write https://HOST:PORT");
-    }
-    URI url = URI.create(base.toString().replaceFirst("/+$", "") + path);
-    HttpURLConnection connection = Proxies.SYSTEM.open(url.toURL(), TIMEOUT);
-    if (connection instanceof HttpsURLConnection tls) {
-      tls.setSSLSocketFactory(UnjudgedTls.client().getSocketFactory());
-      tls.setHostnameVerifier((host, session) -> true);
-    }
-    return connection;
+  private static WebClient client(WebAddress address) {
+    return address.authorization().isPresent() ? Validating.CLIENT : UNJUDGED;
   }
 
   /** Sends one message of a suite, and returns the answer. */
-  static byte[] post(URI service, String path, byte[] message) {
+  static byte[] post(URI url, String path, byte[] message) {
+    WebAddress service = WebAddress.parse("--from", url.toString());
     try {
-      HttpURLConnection connection = open(service, path);
-      connection.setInstanceFollowRedirects(false);
-      connection.setDoOutput(true);
-      // Also keeps Java from sending the message twice.
-      connection.setFixedLengthStreamingMode(message.length);
-      connection.setRequestProperty("Content-Type", "application/octet-stream");
-      try (OutputStream out = connection.getOutputStream()) {
-        out.write(message);
-      }
-      int status = connection.getResponseCode();
-      try (InputStream in =
-          status == 200 ? connection.getInputStream() : connection.getErrorStream()) {
-        byte[] body = in == null ? new byte[0] : in.readNBytes(Terminal.MAX_MESSAGE + 1);
-        if (status != 200) {
-          throw refusal(service, status, body);
+      HttpRequest request =
+          service
+              .below(path)
+              .request()
+              .timeout(TIMEOUT)
+              .header("Content-Type", "application/octet-stream")
+              .POST(HttpRequest.BodyPublishers.ofByteArray(message))
+              .build();
+      HttpResponse<InputStream> answer =
+          client(service).send(request, head -> new StreamedBody(TIMEOUT));
+      try (InputStream in = answer.body()) {
+        byte[] body = in.readNBytes(Terminal.MAX_MESSAGE + 1);
+        if (answer.statusCode() != 200) {
+          throw refusal(service, answer.statusCode(), body);
         }
         if (body.length > Terminal.MAX_MESSAGE) {
           throw new LinkException("link:form", "the answer is too long: check the address");
@@ -70,15 +72,22 @@ final class Http {
           "unreachable",
           0,
           "the service at %s does not answer (%s): check the address"
-              .formatted(service, Causes.of(e) + hint(service)));
+              .formatted(service, cause(e, service)));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new ClientException("unreachable", 0, "the call was interrupted: run it again");
     }
   }
 
-  static String hint(URI base) {
-    return Proxies.SYSTEM.hint(base.toString());
+  static String cause(IOException failure, WebAddress address) {
+    boolean withheld =
+        failure instanceof SSLHandshakeException && address.authorization().isPresent();
+    return (withheld ? "the login was not sent: " : "")
+        + TrustAdvice.describe(failure)
+        + Proxies.SYSTEM.hint(address.url());
   }
 
-  private static ClientException refusal(URI service, int status, byte[] body) {
+  private static ClientException refusal(WebAddress service, int status, byte[] body) {
     try {
       Problem problem = Json.readIgnoringUnknown("answer", body, Problem.class);
       return new ClientException(
@@ -88,7 +97,7 @@ final class Http {
           "unreachable",
           status,
           "%s answers with status %d, and not as a crypto service: check the address%s"
-              .formatted(service, status, hint(service)));
+              .formatted(service, status, Proxies.SYSTEM.hint(service.url())));
     }
   }
 }

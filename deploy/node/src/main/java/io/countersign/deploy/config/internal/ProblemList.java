@@ -1,5 +1,6 @@
 package io.countersign.deploy.config.internal;
 
+import io.countersign.protocol.internal.text.AddressSecrets;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +42,7 @@ public final class ProblemList {
 
   /** Adds a problem, worded as its cause and remedy. */
   public void add(String problem) {
-    found.add(problem);
+    found.add(AddressSecrets.hide(problem));
   }
 
   public int count() {

@@ -9,13 +9,17 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.encoder.Encoder;
+import ch.qos.logback.core.encoder.EncoderBase;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAware;
 import ch.qos.logback.core.spi.LifeCycle;
 import ch.qos.logback.core.util.FileSize;
+import io.countersign.protocol.internal.text.AddressSecrets;
+import java.nio.charset.StandardCharsets;
 import java.util.Properties;
+import java.util.function.UnaryOperator;
 
 /** The destinations and formats of the diagnostic log. */
 public record LogAppenders(LoggerContext context, Properties settings) {
@@ -63,11 +67,39 @@ public record LogAppenders(LoggerContext context, Properties settings) {
       json.setWithMessage(false);
       json.setWithContext(false);
       json.setWithSequenceNumber(false);
-      return started(json);
+      // Logback escapes every slash, which JSON does not need.
+      return started(new WithoutSecrets(started(json), line -> line.replace("\\/", "/")));
     }
     PatternLayoutEncoder text = new PatternLayoutEncoder();
     text.setPattern(pattern);
-    return started(text);
+    return started(new WithoutSecrets(started(text), UnaryOperator.identity()));
+  }
+
+  /** Hides the {@link AddressSecrets} in each entry, since libraries quote addresses too. */
+  private static final class WithoutSecrets extends EncoderBase<ILoggingEvent> {
+    private final Encoder<ILoggingEvent> encoder;
+    private final UnaryOperator<String> unescape;
+
+    WithoutSecrets(Encoder<ILoggingEvent> encoder, UnaryOperator<String> unescape) {
+      this.encoder = encoder;
+      this.unescape = unescape;
+    }
+
+    @Override
+    public byte[] headerBytes() {
+      return encoder.headerBytes();
+    }
+
+    @Override
+    public byte[] encode(ILoggingEvent event) {
+      String bytewise = new String(encoder.encode(event), StandardCharsets.ISO_8859_1);
+      return AddressSecrets.hide(unescape.apply(bytewise)).getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    @Override
+    public byte[] footerBytes() {
+      return encoder.footerBytes();
+    }
   }
 
   private <T extends ContextAware & LifeCycle> T started(T part) {

@@ -3,6 +3,7 @@ package io.countersign.deploy.node.internal;
 import io.countersign.deploy.node.NodeExit;
 import io.countersign.protocol.engine.internal.NativeFolder;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.internal.text.AddressSecrets;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -88,7 +89,8 @@ public final class ThisProcess {
     } else {
       failure.printStackTrace(new PrintWriter(text.append("internal error, please report it: ")));
     }
-    System.err.println(text.toString().replaceAll("[\\p{C}\\p{Zl}\\p{Zp}&&[^\\n\\t]]", "?"));
+    System.err.println(
+        AddressSecrets.hide(text.toString()).replaceAll("[\\p{C}\\p{Zl}\\p{Zp}&&[^\\n\\t]]", "?"));
     return failure instanceof EvidenceException ? EXIT_INTEGRITY : EXIT_LOCAL;
   }
 

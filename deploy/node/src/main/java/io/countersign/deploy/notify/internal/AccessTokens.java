@@ -10,6 +10,7 @@ import io.countersign.client.internal.http.WebClient;
 import io.countersign.deploy.config.internal.OAuthClient;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.text.AddressSecrets;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.wire.Refusal;
 import java.io.IOException;
@@ -98,7 +99,7 @@ final class AccessTokens {
   }
 
   private static String name(OAuthClient client) {
-    return "the token service at " + Webhook.origin(client.tokenUrl());
+    return "the token service at " + AddressSecrets.origin(client.tokenUrl());
   }
 
   private static JsonNode json(WebAnswer answer) {

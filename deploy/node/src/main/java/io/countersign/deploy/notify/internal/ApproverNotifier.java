@@ -15,6 +15,7 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.custody.DueRefresh;
 import io.countersign.protocol.internal.pause.Resumers;
+import io.countersign.protocol.internal.text.AddressSecrets;
 import io.countersign.protocol.internal.unlock.AdvanceUnlock;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -311,7 +312,7 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
       messages.add(
           new Message(
               "webhook",
-              Webhook.origin(url),
+              AddressSecrets.origin(url),
               notice.people(),
               () ->
                   webhook.post(url, WebhookSecret.of(directory), "msg_" + id, Json.write(notice))));
@@ -322,7 +323,7 @@ public final class ApproverNotifier implements ApprovalListener, AutoCloseable {
       messages.add(
           new Message(
               chat.getKey(),
-              Webhook.origin(url),
+              AddressSecrets.origin(url),
               notice.people(),
               () -> webhook.post(url, new byte[0], "", body)));
     }

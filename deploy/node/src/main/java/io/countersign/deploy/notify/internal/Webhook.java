@@ -36,11 +36,6 @@ public final class Webhook {
     this.clock = clock;
   }
 
-  /** Returns a URL for log messages, without path and query, which often hold a token. */
-  public static String origin(URI url) {
-    return url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort());
-  }
-
   /**
    * Posts once. Redirects are not followed, and {@code https} uses the JVM's trust store.
    *

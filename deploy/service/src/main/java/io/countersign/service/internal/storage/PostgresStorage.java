@@ -1,5 +1,6 @@
 package io.countersign.service.internal.storage;
 
+import io.countersign.protocol.internal.io.PostgresLog;
 import io.countersign.protocol.internal.io.TimedSockets;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -57,6 +58,7 @@ final class PostgresStorage implements Storage {
     if (!url.startsWith("jdbc:postgresql:")) {
       throw new StorageException("the database's URL must start with jdbc:postgresql:", null);
     }
+    PostgresLog.hideUrls();
     this.url = url;
     this.domain = domain;
     properties.putAll(

@@ -8,6 +8,7 @@ import io.countersign.deploy.cli.internal.options.Algorithms;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
@@ -55,6 +56,19 @@ class ArgumentsTest {
         .hasMessageContaining("is not valid UTF-8");
     assertThatThrownBy(() -> value("--note", "sign", "a", "--note", garbled))
         .hasMessageContaining("LC_ALL");
+  }
+
+  @Test
+  void onlyAnOptionThatSendsALoginTakesOne() {
+    String url = "https://ada:secret@a.test/";
+
+    assertThat(value("--timestamp-url", "sign", "a", "--timestamp-url", url))
+        .isEqualTo(Optional.of(url));
+    assertThat(value("--note", "sign", "a", "--note", url).toString()).contains(url);
+    assertThatThrownBy(() -> value("--service", "service", "status", "--service", url))
+        .hasMessageStartingWith("--service takes no user name or password");
+    assertThatThrownBy(() -> value("--proxy", "member", "connection", "--proxy", "ada:secret@a:1"))
+        .hasMessageStartingWith("--proxy takes no user name or password");
   }
 
   private static Object value(String option, String... words) {

@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
+import io.countersign.protocol.internal.text.AddressSecrets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +48,7 @@ public final class RestoredSettings {
       device
           .guard()
           .flatMap(NodeConfig.GuardPart::webhook)
-          .ifPresent(url -> outside.add("posts alarms to " + url));
+          .ifPresent(url -> outside.add("posts alarms to " + AddressSecrets.origin(url)));
     } else if (node.part() instanceof NodeConfig.CoordinatorPart coordinator) {
       requireInside(coordinator.journal());
       coordinator.database().map(this::database).ifPresent(outside::add);
@@ -74,7 +75,8 @@ public final class RestoredSettings {
 
   private String database(NodeConfig.DatabasePart database) {
     requireInside(database.passwordFile());
-    return "uses a database URL, whose options can load code and write files: " + database.url();
+    return "uses a database URL, whose options can load code and write files: "
+        + AddressSecrets.hide(database.url());
   }
 
   private void requireInside(Path... paths) {

@@ -3,10 +3,12 @@ package io.countersign.admin.internal.hosts.update;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.client.internal.http.Proxies;
-import io.countersign.protocol.internal.text.Causes;
+import io.countersign.client.internal.http.TrustAdvice;
+import io.countersign.client.internal.http.WebAddress;
+import io.countersign.client.internal.http.WebClient;
+import io.countersign.client.internal.http.WebDownload;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,14 +33,15 @@ public interface BuildSource {
   }
 
   private static InputStream download(String url) {
+    WebAddress address = WebAddress.parse("--from", url);
+    WebClient client = new WebClient(SILENCE);
     try {
-      return Proxies.SYSTEM.open(URI.create(url).toURL(), SILENCE).getInputStream();
-    } catch (IOException | IllegalArgumentException e) {
-      String why = e instanceof java.io.FileNotFoundException ? "not found" : Causes.of(e);
+      return new WebDownload(any -> client, SILENCE).open(address, 0);
+    } catch (IOException e) {
       throw new AdminException(
           Reason.REMOTE,
-          "cannot download %s (%s): check the URL, or give a file to --from"
-              .formatted(url, why + Proxies.SYSTEM.hint(url)));
+          "cannot download from %s (%s): check the URL, or give a file to --from"
+              .formatted(address, TrustAdvice.describe(e) + Proxies.SYSTEM.hint(address.url())));
     }
   }
 }

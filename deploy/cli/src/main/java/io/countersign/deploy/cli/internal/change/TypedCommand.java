@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.change;
 
 import io.countersign.admin.internal.changes.Invocation;
+import io.countersign.protocol.internal.text.AddressSecrets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +36,7 @@ final class TypedCommand {
       words.subList(wait, wait + 2).clear();
     }
     words.removeIf(word -> word.startsWith("--wait=") || word.equals("--replace-pending"));
+    words.replaceAll(AddressSecrets::hide);
     String subject =
         Stream.concat(
                 Stream.of(line.getCommandSpec().qualifiedName().split(" ")).skip(1),

@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.terminal;
 
+import io.countersign.protocol.internal.text.AddressSecrets;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -7,8 +8,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /**
@@ -24,17 +27,24 @@ public final class Arguments {
   /** Labels of lower-case keywords that are too many to list. */
   private static final Set<String> KEYWORD_LABELS = Set.of("KIND", "FORMAT");
 
+  private static final Pattern ADDRESS_LABEL = Pattern.compile("URL|HOST|ADDRESS");
+
+  /** The options whose login is sent. Any other would be stored, published or printed. */
+  private static final Set<String> WITH_LOGIN = Set.of("--from", "--mirror", "--timestamp-url");
+
   private Arguments() {}
 
   /**
    * Gives keywords their standard spelling.
    *
-   * @throws CommandLine.ParameterException if an argument's bytes could not be decoded
+   * @throws CommandLine.ParameterException if an argument's bytes could not be decoded, or an
+   *     address has a login that its option does not take
    */
   public static void normalize(ParseResult parsed) {
     for (ParseResult command = parsed; command != null; command = command.subcommand()) {
       for (ArgSpec argument : command.matchedArgs()) {
         requireDecoded(argument, command.commandSpec().commandLine());
+        refuseLogin(argument, command.commandSpec().commandLine());
         respell(argument);
       }
     }
@@ -71,6 +81,17 @@ public final class Arguments {
       }
     }
     return word;
+  }
+
+  private static void refuseLogin(ArgSpec argument, CommandLine command) {
+    String name =
+        argument instanceof OptionSpec option ? option.longestName() : argument.paramLabel();
+    if (ADDRESS_LABEL.matcher(argument.paramLabel()).find()
+        && !WITH_LOGIN.contains(name)
+        && argument.originalStringValues().stream().anyMatch(AddressSecrets::hasLogin)) {
+      throw new CommandLine.ParameterException(
+          command, name + " takes no user name or password: give the address without them");
+    }
   }
 
   /** Rejects an undecodable argument: another file would be opened, or another text signed. */

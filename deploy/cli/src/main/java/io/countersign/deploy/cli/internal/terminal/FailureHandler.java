@@ -15,6 +15,7 @@ import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.tls.TlsException;
 import io.countersign.protocol.ceremony.CeremonyException;
 import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.internal.text.AddressSecrets;
 import io.countersign.protocol.internal.text.Causes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,16 +28,12 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 import picocli.CommandLine;
 
 /** Turns an exception into a message on standard error and an exit code. */
 public final class FailureHandler
     implements CommandLine.IExecutionExceptionHandler, CommandLine.IParameterExceptionHandler {
   private static final String INPUT_OR_OUTPUT = "input or output failed: ";
-
-  /** The login in a URL, which the parser quotes with a mistyped option. */
-  private static final Pattern LOGIN = Pattern.compile("://[^\\s/]*@");
 
   /** Prints the message for a failure outside picocli, and returns its exit code. */
   public static int end(Throwable failure) {
@@ -57,7 +54,7 @@ public final class FailureHandler
   @Override
   public int handleParseException(CommandLine.ParameterException failure, String[] arguments) {
     CommandLine command = failure.getCommandLine();
-    String message = LOGIN.matcher(Causes.of(failure)).replaceAll("://...@");
+    String message = String.valueOf(failure.getMessage());
     if (failure.getCause() instanceof InvalidPathException name) {
       message = sentence(name);
     }
@@ -71,7 +68,8 @@ public final class FailureHandler
         suggestions = Suggestions.of(typed, command);
       }
     }
-    int exit = report(message, ExitCode.LOCAL, json(Arrays.asList(arguments)));
+    List<String> words = Arrays.asList(arguments);
+    int exit = report(AddressSecrets.hide(message, words), ExitCode.LOCAL, json(words));
     if (!suggestions.isEmpty()) {
       Console.say("Did you mean: " + String.join(", ", suggestions) + "?");
     }
@@ -80,7 +78,8 @@ public final class FailureHandler
   }
 
   /** Prints the message, also as JSON on standard output if that was requested. */
-  private static int report(String sentence, ExitCode exit, boolean json) {
+  private static int report(String message, ExitCode exit, boolean json) {
+    String sentence = AddressSecrets.hide(message);
     Console.say("countersign: " + sentence);
     if (json) {
       Map<String, Object> result = new LinkedHashMap<>();
