@@ -1,6 +1,7 @@
 package io.countersign.client.internal.cms;
 
 import io.countersign.client.FormatException;
+import io.countersign.client.internal.http.WebAddress;
 import io.countersign.deploy.fuzz.Part;
 
 /** The fuzz target for a time-stamping authority's URL and its redirect. It connects nowhere. */
@@ -12,9 +13,9 @@ public final class AuthorityUrlParts {
             text -> {
               String[] lines = text.split("\n", 2);
               Part.accepted(
-                  AuthorityUrl.parse(lines[0])
+                  TimestampClient.address(lines[0])
                       .redirected(lines[lines.length - 1])
-                      .map(AuthorityUrl::toString)
+                      .map(WebAddress::toString)
                       .isPresent());
             },
             "https://ada:p%40ss@tsa.test:8443/a?b\n../c",

@@ -54,7 +54,7 @@ public final class SignedDataWriter {
     options.requireCurrentCertificate();
     new SignerChain(options.chain()).requireSigning();
     options.chain().forEach(SignedDataWriter::structure);
-    options.parameter(FormatOptions.TIMESTAMP_URL).ifPresent(AuthorityUrl::parse);
+    options.parameter(FormatOptions.TIMESTAMP_URL).ifPresent(TimestampClient::address);
   }
 
   /**

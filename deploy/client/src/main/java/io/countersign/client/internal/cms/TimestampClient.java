@@ -3,6 +3,7 @@ package io.countersign.client.internal.cms;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.http.Proxies;
 import io.countersign.client.internal.http.Retries;
+import io.countersign.client.internal.http.WebAddress;
 import io.countersign.client.internal.http.WebAnswer;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -48,10 +49,14 @@ final class TimestampClient {
   private static final String OTHER_AUTHORITY = "give another --timestamp-url";
 
   private final SecureRandom random = new SecureRandom();
-  private final AuthorityUrl given;
+  private final WebAddress given;
 
   TimestampClient(String text) {
-    given = AuthorityUrl.parse(text);
+    given = address(text);
+  }
+
+  static WebAddress address(String text) {
+    return WebAddress.parse("--timestamp-url", text);
   }
 
   /**
@@ -106,7 +111,7 @@ final class TimestampClient {
 
   /** Posts the query, and posts it again to the target of each redirect. */
   private byte[] ask(byte[] query) {
-    AuthorityUrl at = given;
+    WebAddress at = given;
     for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
       String via = redirects == 0 ? "" : "after a redirect to " + Printable.of(at + ", ");
       WebAnswer reply = answer(at, query, via);
@@ -129,7 +134,7 @@ final class TimestampClient {
     throw lasting("it redirects more than " + MAX_REDIRECTS + " times", OTHER_AUTHORITY);
   }
 
-  private WebAnswer answer(AuthorityUrl at, byte[] query, String via) {
+  private WebAnswer answer(WebAddress at, byte[] query, String via) {
     String hint = Proxies.SYSTEM.hint(at.url());
     try {
       return Retries.BRIEF.of(() -> post(at, query));
@@ -148,7 +153,7 @@ final class TimestampClient {
     }
   }
 
-  private ClientException refusal(String via, AuthorityUrl at, WebAnswer reply) {
+  private ClientException refusal(String via, WebAddress at, WebAnswer reply) {
     int status = reply.status();
     String cause = via + "it answers with HTTP status " + status + Proxies.SYSTEM.hint(at.url());
     if (status == HttpURLConnection.HTTP_PROXY_AUTH) {
@@ -172,7 +177,7 @@ final class TimestampClient {
                 + " address, give it with the login as --timestamp-url");
   }
 
-  private WebAnswer post(AuthorityUrl at, byte[] query) throws IOException {
+  private WebAnswer post(WebAddress at, byte[] query) throws IOException {
     HttpURLConnection http = Proxies.SYSTEM.open(at.url(), TIMEOUT);
     try {
       http.setInstanceFollowRedirects(false);

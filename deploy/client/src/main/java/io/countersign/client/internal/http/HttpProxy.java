@@ -1,6 +1,5 @@
 package io.countersign.client.internal.http;
 
-
 import java.net.Authenticator;
 import java.net.InetSocketAddress;
 import java.net.PasswordAuthentication;
