@@ -316,7 +316,7 @@ class ArchitectureIT {
     List<String> bottomUp =
         words(
             """
-            internal.io internal.net internal.text time time.internal log
+            internal.io internal.net internal.text internal.sql time time.internal log
             internal.ed25519 thresholdrsa engine.internal engine.internal.token engine
             internal.x509 internal.ssh internal.inventory internal.sealed internal.software
             evidence.internal.form evidence.internal.key evidence.internal.request evidence.internal

@@ -1,15 +1,14 @@
 package io.countersign.coordinator.shared;
 
 import io.countersign.protocol.evidence.internal.form.Versions;
-import io.countersign.protocol.internal.io.PostgresLog;
 import io.countersign.protocol.internal.io.TimedSockets;
+import io.countersign.protocol.internal.sql.PostgresDriver;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -69,7 +68,6 @@ public record Database(String url, String user, String password, String life) {
       throw new IllegalArgumentException(
           "the database must be PostgreSQL, with a URL that begins with " + SCHEME);
     }
-    PostgresLog.hideUrls();
   }
 
   /**
@@ -84,7 +82,7 @@ public record Database(String url, String user, String password, String life) {
     properties.putAll(properties(answer));
     Connection connection;
     try {
-      connection = DriverManager.getConnection(url, properties);
+      connection = PostgresDriver.connect(url, properties);
     } catch (SQLException e) {
       throw DatabaseChecks.explained(e);
     }

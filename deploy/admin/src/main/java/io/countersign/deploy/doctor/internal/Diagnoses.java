@@ -3,6 +3,7 @@ package io.countersign.deploy.doctor.internal;
 import io.countersign.coordinator.internal.assessment.findings.ExpiryFindings;
 import io.countersign.deploy.doctor.Diagnosis;
 import io.countersign.deploy.doctor.Diagnosis.Verdict;
+import io.countersign.protocol.internal.text.AddressSecrets;
 import java.util.Comparator;
 import java.util.List;
 
@@ -13,7 +14,7 @@ final class Diagnoses {
   private Diagnoses() {}
 
   static Diagnosis of(String subject, Verdict verdict, String text) {
-    return new Diagnosis(subject, verdict, text, List.of());
+    return new Diagnosis(subject, verdict, AddressSecrets.hide(text), List.of());
   }
 
   static Diagnosis good(String subject, String text) {

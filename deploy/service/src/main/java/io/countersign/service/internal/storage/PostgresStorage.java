@@ -1,11 +1,10 @@
 package io.countersign.service.internal.storage;
 
-import io.countersign.protocol.internal.io.PostgresLog;
 import io.countersign.protocol.internal.io.TimedSockets;
+import io.countersign.protocol.internal.sql.PostgresDriver;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -58,7 +57,6 @@ final class PostgresStorage implements Storage {
     if (!url.startsWith("jdbc:postgresql:")) {
       throw new StorageException("the database's URL must start with jdbc:postgresql:", null);
     }
-    PostgresLog.hideUrls();
     this.url = url;
     this.domain = domain;
     properties.putAll(
@@ -172,7 +170,7 @@ final class PostgresStorage implements Storage {
       throw refusal;
     }
     try {
-      Connection opened = DriverManager.getConnection(url, properties);
+      Connection opened = PostgresDriver.connect(url, properties);
       connection = opened;
       try (Statement statement = opened.createStatement()) {
         statement.execute(SESSION_SETUP);
