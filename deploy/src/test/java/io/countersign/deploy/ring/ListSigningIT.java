@@ -19,6 +19,7 @@ import io.countersign.admin.internal.signing.ListedFiles;
 import io.countersign.admin.internal.signing.SeveralFiles;
 import io.countersign.admin.internal.signing.SigningList;
 import io.countersign.client.ClientException;
+import io.countersign.client.FileFormat;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;
@@ -27,22 +28,34 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
 import io.countersign.client.internal.ReleaseRequests;
 import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.formats.FormatSigner;
 import io.countersign.coordinator.internal.request.SubjectMark;
 import io.countersign.protocol.internal.record.TrustAnchor;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
 import java.text.Normalizer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Date;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -493,6 +506,34 @@ class ListSigningIT {
     assertThatThrownBy(() -> sign(list("{ files = \"**/*\", key = main }")))
         .hasMessageContainingAll("nobody is asked", "core.dll", "as = authenticode");
     assertThat(POSTS).hasValue(0);
+  }
+
+  @Test
+  void aCertificateThatExpiresWhilePeopleDecideIsRefused() throws Exception {
+    X509Certificate certificate = certificateOfMain(Instant.now().plus(Duration.ofDays(1)));
+    AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
+    FileFormat format =
+        new FileFormat(
+            "jar", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, List.of(certificate), Map.of());
+    FormatSigner signer = new FormatSigner(ring.access, "main", format, now::get);
+    signer.requireBeforeAsking(warning -> {});
+    now.set(now.get().plus(Duration.ofDays(2)));
+    assertThatThrownBy(signer::requireBeforeWriting).hasMessageContaining("so not now");
+  }
+
+  private static X509Certificate certificateOfMain(Instant end) throws Exception {
+    X500Name name = new X500Name("CN=Signer");
+    PrivateKey issuer = KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPrivate();
+    return new JcaX509CertificateConverter()
+        .getCertificate(
+            new JcaX509v3CertificateBuilder(
+                    name,
+                    BigInteger.ONE,
+                    Date.from(Instant.EPOCH),
+                    Date.from(end),
+                    name,
+                    ring.access.key("main").publicKey())
+                .build(new JcaContentSignerBuilder("Ed25519").build(issuer)));
   }
 
   @Test

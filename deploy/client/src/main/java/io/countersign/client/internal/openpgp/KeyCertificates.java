@@ -300,8 +300,7 @@ public record KeyCertificates(RingAccess access) {
     DurableFiles.move(temporary, file);
   }
 
-  /** Returns the place of a requester's copy of a key's certificate. */
-  public static Path file(Path directory, PublicKey key) {
+  private static Path file(Path directory, PublicKey key) {
     return directory.resolve("openpgp-" + Octets.of(key.getEncoded()).sha256().hex() + ".pgp");
   }
 
