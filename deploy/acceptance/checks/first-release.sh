@@ -71,11 +71,18 @@ release() {
       fail "$person cannot approve: $(cat "$work/approved")"
   done
   github collect >"$work/collect" || fail "the job collect: $(tail -n 30 "$work/collect")"
+  id=$(grep -oP 'countersign approve \K\w{64}' "$work/collect" | tail -n 1)
+  for person in ben cy; do
+    tar -C "$work/artifacts/indexes" -c signed | on user@$person 'tar -x'
+    in_terminal $person "countersign approve $id --card $person.card --connection team.connection --document signed" "$work/approved" ||
+      fail "$person cannot approve the checksums: $(cat "$work/approved")"
+  done
+  github publish >"$work/publish" || fail "the job publish: $(tail -n 30 "$work/publish")"
 }
 
 check_release() (
   cd "$work/published" || exit
-  cp -r "$project"/{keys,signing.conf,ring.connection} .
+  cp -r "$project"/{keys,signing.conf,indexes.conf,ring.connection} .
   on user@ada 'cat vendor.pem' >root.pem
   sed -n '/^## Check/,$p' "$guides/sign-a-release-from-ci.md" >"$work/check.page"
   unzip -q "$root"/deploy/target/countersign-client-*.zip

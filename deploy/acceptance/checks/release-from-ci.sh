@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Follows docs/guides/sign-a-release-from-ci.md and sign-the-indexes.md, with the files that `up --formats` writes.
-# They are added to a project that has a pipeline, and ship releases in a row under locked keys. At the end each release must still verify.
+# They are added to a project that has a pipeline, and ship releases in a row under locked keys, each in two rounds. At the end each release must still verify.
 #
 #   release-from-ci.sh github   act runs the workflow
 #   release-from-ci.sh gitlab   gitlab-ci-local runs the pipeline, and then that of docs/reference/ci-jobs.md
@@ -102,6 +102,7 @@ make_release() {
   jar -cf "$built/app.jar" release.txt
   cp "$root/deploy/admin/src/test/resources/io/countersign/client/internal/formats/app.exe" "$built"
   chmod +x "$built/app.exe"
+  cp "$root/deploy/admin/src/test/resources/io/countersign/client/internal/formats/setup.msi" "$built"
   jq -n --arg sha256 "$(sha256sum <"$built/app.tar.gz" | cut -c1-64)" '{_type: "https://in-toto.io/Statement/v1",
     subject: [{name: "app.tar.gz", digest: {$sha256}}], predicateType: "https://slsa.dev/provenance/v1", predicate: {}}' >"$built/app.intoto"
 }
@@ -119,6 +120,7 @@ push_tag() {
   rm -rf "$project/.gitlab-ci-local" "$work/pipeline.yml" "$work"/artifacts/* rpmdb
   echo "$tag" >"$work/tag"
   echo "$pipeline" >"$project/number"
+  cp "$project/indexes.conf" "$work/indexes-$pipeline.conf"
   make_release
   commit
 }
@@ -126,7 +128,6 @@ make_project() {
   ring_fingerprint=$(awk -F'"' '/^record-0/ { print $2 }' ring.connection)
   mkdir -p "$project" "$work/published"
   echo 'console = "https://console.example.org"' >>signing.conf
-  block "$indexes_guide" indexes.conf >second && mv second indexes.conf
   cp -r signing.conf indexes.conf ring.connection keys "$project"
   if [ "$system" = github ]; then
     cp -r .github "$project"
@@ -136,8 +137,7 @@ make_project() {
   fi
   cat >"$project/Makefile" <<END
 dist: ; cp -r $work/built dist
-indexes: ; cd signed && sha256sum *.rpm *.exe *.jar >SHA256SUMS && createrepo_c --quiet .
-publish: ; cp -r \$(wildcard dist) signed evidence $work/published/\$(file <number)
+publish: ; cp -r dist signed evidence $work/published/\$(file <number)
 END
   echo .gitlab-ci-local >"$project/.gitignore"
   must git -C "$project" init "--object-format=$([ "$system" = gitlab ] && echo sha256 || echo sha1)"
@@ -164,29 +164,44 @@ approve_release() {
 }
 approve_indexes() {
   id=$(open_requests)
-  for name in ben cy; do must cs approve "$id" --card $name.card --document signed --yes; done
+  for name in ben cy; do follow Confirm "s/countersign approve/at_terminal approve --yes/; s/ben.card/$name.card/"; done
 }
+# add_repository_index WORKFLOW: edits the project as sign-the-indexes.md says.
+add_repository_index() {
+  block "$indexes_guide" indexes.conf | tee indexes.conf >"$project/indexes.conf"
+  sed -i 's/^\( *\)tar -C dist/\1createrepo_c signed\n&/' "$1"
+}
+# The last job has verified both rounds, and stock tools accept each file that it has published.
 check_release() {
+  take "$published"/{dist,signed,evidence}
   follow Check
   must test -x signed/app.exe
-  must cosign verify-blob-attestation --key keys/provenance.pem --insecure-ignore-tlog --type slsaprovenance1 --bundle signed/app.intoto.sigstore.json dist/app.tar.gz
+  must osslsigncode verify -CAfile root.pem -in signed/setup.msi
+  must cosign verify-blob-attestation --key keys/provenance.pem --insecure-ignore-tlog --type slsaprovenance1 --bundle signed/app.intoto.sigstore.json signed/app.tar.gz
   must jarsigner -verify -strict -keystore roots.p12 -storepass changeit signed/app.jar
   must gpgv --keyring ./packages.gpg "signed/$odd_file.asc" "$work/built/$odd_file"
-  for name in SHA256SUMS repodata/repomd.xml; do must gpgv --keyring ./packages.gpg signed/$name{.asc,}; done
-  must env -C signed sha256sum --check SHA256SUMS
-  must cs verify --list signing.conf --ring ring.connection --require "tag=$tag"
+  [ "$(find signed -type f ! -name 'SHA256SUMS*' ! -name repomd.xml.asc | wc -l)" -eq "$(wc -l <signed/SHA256SUMS)" ] || fail "SHA256SUMS does not name each file"
 }
+both_rounds_are_whole() { [ "$(grep -c 'release [0-9a-f]* is whole' said)" -eq 2 ] || fail "the last job has not verified both rounds: $(excerpt said)"; }
 
 on_github() {
   local workflow=$project/.github/workflows/signed-release.yml
-  push_tag v2.3
+  push_tag v2.4
   must github build
   mv said asked
   take "$work/artifacts/unsigned/dist"
   approve_release asked
   says 0 'Signed and verified' github collect
+  absent "$published/signed"
+  none 'an artifact has evidence' find "$work/artifacts" -name '*.evidence'
+  take "$work/artifacts/indexes/signed"
+  approve_indexes
+  must github publish
+  both_rounds_are_whole
+  lacks said 'warning: '
+  check_release
 
-  block "$indexes_guide" 'Append to signed-release.yml' >>"$workflow"
+  add_repository_index "$workflow"
   must actionlint "$workflow"
   push_tag "$odd_tag"
   says 1 'not the pinned one' github build "s/$client_hash/$wrong_hash/"
@@ -207,27 +222,39 @@ on_github() {
   says 0 'Signed and verified' github collect
   take "$work/artifacts/indexes/signed"
   approve_indexes
-  says 1 '2 people compared' github indexes s/compared=2/compared=3/
-  must github indexes
-  take "$published"/{signed,evidence}
+  says 1 '2 people compared' github publish s/compared=2/compared=3/
+  cp "$work/built/app.exe" "$work/artifacts/indexes/signed/setup.exe"
+  says 1 'does not cover signed/setup.exe' github publish
+  absent "$published/signed"
+  rm "$work/artifacts/indexes/signed/setup.exe"
+  must github publish
+  check_release
+  follow_page "$indexes_guide"
+}
+
+# gitlab_second_round: runs the jobs after the first approval.
+gitlab_second_round() {
+  for job in sign-collect release-indexes indexes-ask; do must gitlab $job; done
+  take "$project/.gitlab-ci-local/artifacts/indexes-ask/signed"
+  approve_indexes
+  must gitlab indexes-collect
+  both_rounds_are_whole
+  must gitlab release-publish
   check_release
 }
 
 on_gitlab() {
-  local version artifacts=$project/.gitlab-ci-local/artifacts
-  for version in v2.3 v2.4; do
-    push_tag $version
-    for job in release-build sign-ask; do must gitlab $job; done
-    take "$artifacts/sign-ask/dist"
-    jq '.countersign[].external_link.url' "$artifacts/sign-ask/countersign-links.json" >asked
-    approve_release asked
-    for job in sign-collect release-publish; do must gitlab $job; done
-  done
-  says 0 '^sign-collect .* manual  *false' gitlab_ci_local --list
-  take "$published"/{signed,evidence}
-  follow Check
+  local artifacts=$project/.gitlab-ci-local/artifacts
+  push_tag v2.4
+  for job in release-build sign-ask; do must gitlab $job; done
+  take "$artifacts/sign-ask/dist"
+  jq '.countersign[].external_link.url' "$artifacts/sign-ask/countersign-links.json" >asked
+  approve_release asked
+  gitlab_second_round
+  says 0 '^indexes-collect .* manual  *false' gitlab_ci_local --list
 
   block "$reference" .gitlab/signed-release.yml >"$project/.gitlab/signed-release.yml"
+  add_repository_index "$project/.gitlab/signed-release.yml"
   push_tag "$odd_tag"
   must gitlab release-build
   says 1 'not the pinned one' gitlab sign-ask --input "client-sha256=$wrong_hash"
@@ -239,12 +266,8 @@ on_gitlab() {
   touch "$artifacts/sign-ask/ring.connection"
   says 1 'ring.connection differs from the commit' gitlab sign-collect
   rm "$artifacts/sign-ask/ring.connection"
-  for job in sign-collect release-indexes indexes-ask; do must gitlab $job; done
-  take "$artifacts/indexes-ask/signed"
-  approve_indexes
-  must gitlab indexes-collect
-  take "$artifacts/indexes-collect/signed" "$artifacts/sign-collect/evidence"
-  check_release
+  gitlab_second_round
+  follow_page "$indexes_guide"
 }
 
 # Checks what the generated workflow has published.
@@ -252,6 +275,7 @@ all_releases_verify() {
   local number
   for number in 1 2; do
     take "$work/published/$number"/{dist,signed,evidence}
+    cp "$work/indexes-$number.conf" indexes.conf
     says 0 'is whole' cs verify --list signing.conf --ring ring.connection --require compared=2 --require "tag=${tags[number - 1]}"
     says 14 'is demanded' cs verify --list signing.conf --ring ring.connection --require "tag=${tags[2 - number]}"
   done

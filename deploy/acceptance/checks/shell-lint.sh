@@ -7,6 +7,6 @@ git diff --name-only --no-renames --diff-filter=A -z $first_release -- '*.sh' |
   xargs -0 shellcheck -x --source-path=SCRIPTDIR .ci/run .ci/install deploy/src/dist/client/countersign deploy/src/dist/bin/countersign-{gpg,store}
 echo "ok: shellcheck"
 # shellcheck disable=SC2016 # These are Markdown's backquotes.
-sed -n '/^# \(.github.*\|Append to \)signed-release.yml$/,/^```$/{/^```/!p}' deploy/docs/reference/ci-jobs.md deploy/docs/guides/sign-the-indexes.md | PATH=target/tools/bin:$PATH actionlint -
+sed -n '/^# \.github.*signed-release.yml$/,/^```$/{/^```/!p}' deploy/docs/reference/ci-jobs.md | PATH=target/tools/bin:$PATH actionlint -
 PATH=target/tools/bin:$PATH actionlint .github/workflows/*.yml
 echo "ok: actionlint"

@@ -17,7 +17,7 @@ on_runner() (
 )
 
 # stand_in ACTION: maps the commit that the Action pins to the directory that stands in for it.
-stand_in() { echo "$(grep -oE "actions/$1@[0-9a-f]{40}" "$project/.github/actions/countersign/action.yml")=$ci/$1"; }
+stand_in() { echo "$(grep -m 1 -oE "actions/$1@[0-9a-f]{40}" "$project/.github/actions/countersign/action.yml")=$ci/$1"; }
 
 # act_push REF [OPTION...]
 act_push() {

@@ -17,6 +17,11 @@ inputs:
   artifact:
     description: The name of the artifact that carries the files to the approvers and to the collecting job.
     default: unsigned
+  after:
+    description: For a second round, the first round's list. ask then carries all files of the release, and collect verifies both rounds.
+  after-artifact:
+    description: The first round's artifact.
+    default: unsigned
   note:
     description: A note for the approvers.
   valid-for:
@@ -40,6 +45,11 @@ runs:
         name: ${{ inputs.artifact }}
         # In the workspace it could replace sign.sh, the list or the connection file.
         path: ${{ runner.temp }}/countersign-artifact
+    - if: inputs.step == 'collect' && inputs.after != ''
+      uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+      with:
+        name: ${{ inputs.after-artifact }}
+        path: ${{ runner.temp }}/countersign-after-artifact
     - id: sign
       shell: bash
       run: bash "$GITHUB_ACTION_PATH/sign.sh"
@@ -51,6 +61,7 @@ runs:
         SIGN_LIST: ${{ inputs.list }}
         SIGN_CONNECTION: ${{ inputs.connection }}
         SIGN_ARTIFACT: ${{ inputs.artifact }}
+        SIGN_AFTER: ${{ inputs.after }}
         SIGN_NOTE: ${{ inputs.note }}
         SIGN_VALID_FOR: ${{ inputs.valid-for }}
         SIGN_WAIT: ${{ inputs.wait }}

@@ -55,13 +55,14 @@ summarize_warnings() {
 
 # each COMMAND...: runs it with the NUL-terminated paths of standard input, in as few calls as the system allows.
 each() { xargs --null --no-run-if-empty "$@"; }
-# paths FILTER: prints those paths of the result, relative to the workspace and NUL-terminated.
-paths() { jq -j "[$1]"' | unique[] + "\u0000"' "$result" | each realpath --zero --canonicalize-missing --no-symlinks --relative-to=. --; }
+# paths FILTER [RESULT]: prints those paths of the result, relative to the workspace and NUL-terminated.
+paths() { jq -j "[$1]"' | unique[] + "\u0000"' "${2:-$result}" | each realpath --zero --canonicalize-missing --no-symlinks --relative-to=. --; }
 
 # Copies the listed files, the pending state and the ids of earlier rounds. The rest of the workspace may hold secrets.
+# A second round also carries the first one's results, but not its evidence, which names people.
 stage_artifact() {
   local path listed
-  paths '.files[].file, .pending' >"$scratch/listed"
+  if [ -n "$SIGN_AFTER" ]; then paths '.from, .pending'; else paths '.files[].file, .pending'; fi >"$scratch/listed"
   mapfile -d '' listed <"$scratch/listed"
   for path in "${listed[@]}" "$(paths .evidence | tr -d '\0')"/*.release; do
     [ -e "$path" ] || continue
@@ -75,17 +76,19 @@ stage_artifact() {
   echo "staged=$scratch/staged" >>"$GITHUB_OUTPUT"
 }
 
-# Adds the artifact's files to the workspace. The job that made them is not trusted, so none may replace a file.
+# take_artifact DIRECTORY: adds its files to the workspace. The job that made them is not trusted, so none may replace a file.
 take_artifact() {
-  local path
+  local path brought
   local -A modes=()
-  mv "$RUNNER_TEMP/countersign-artifact" "$scratch/taken"
+  rm -rf "$scratch/taken"
+  mv "$RUNNER_TEMP/$1" "$scratch/taken"
   if [ -f "$scratch/taken/$executables" ]; then
     while IFS= read -r -d '' path; do modes[./$path]=755; done <"$scratch/taken/$executables"
     rm "$scratch/taken/$executables"
   fi
-  mapfile -d '' taken < <(find "$scratch/taken" -type f -printf '%P\0')
-  for path in "${taken[@]}"; do
+  mapfile -d '' brought < <(find "$scratch/taken" -type f -printf '%P\0')
+  taken+=("${brought[@]}")
+  for path in "${brought[@]}"; do
     [[ /$path != */.git/* ]] || fail "the artifact holds $path, which belongs to Git: check the job that asked" 6
     if [[ -e $path || -L $path ]]; then
       cmp -s "$scratch/taken/$path" "./$path" || fail "the artifact would replace $path: build into files that the repository lacks" 6
@@ -96,29 +99,37 @@ take_artifact() {
 }
 
 # Fails if the artifact brought more than stage_artifact copies, since a later step might run or publish such a file.
+# The first round's results are left to verify.
 require_only_listed() {
-  local path pending evidence
+  local path folder folders=() evidence
   local -A named=()
-  while IFS= read -r -d '' path; do named[$path]=1; done < <(paths '.files[].file')
-  pending=$(paths .pending | tr -d '\0')
+  while IFS= read -r -d '' path; do named[$path]=1; done < <(paths '.files[].file' && [ -n "$SIGN_AFTER" ] && paths '.files[].file' "$first")
+  mapfile -d '' folders < <(paths .pending && [ -n "$SIGN_AFTER" ] && paths '.pending, .to' "$first")
   evidence=$(paths '.evidence + "/.release"' | tr -d '\0')
   for path in "${taken[@]}"; do
-    [[ -n ${named[$path]:-} || $path == "$pending"/* || $path == "${evidence%.release}"*.release ]] ||
+    for folder in "${folders[@]}"; do [[ $path != "$folder"/* ]] || continue 2; done
+    [[ -n ${named[$path]:-} || $path == "${evidence%.release}"*.release ]] ||
       fail "the artifact holds $path, which $SIGN_LIST does not name: check the job that asked" 6
   done
 }
 
+# sign LIST [OPTION...]
+sign() { countersign sign "--list=$1" "--connection=$SIGN_CONNECTION" "--valid-for=$SIGN_VALID_FOR" "--wait=$wait" --format=json "${@:2}"; }
+
+# verify LIST
 verify() {
   local demand demands=("repository=$GITHUB_REPOSITORY" "commit=$GITHUB_SHA")
   [[ $GITHUB_REF != refs/tags/* ]] || demands+=("tag=${GITHUB_REF#refs/tags/}")
   while read -r demand; do
     [ -z "$demand" ] || demands+=("$demand")
   done <<<"$SIGN_REQUIRE"
-  countersign verify "--list=$SIGN_LIST" "--ring=$SIGN_CONNECTION" "${demands[@]/#/--require=}" 2>&1 | tee -a "$log"
+  countersign verify "--list=$1" "--ring=$SIGN_CONNECTION" "${demands[@]/#/--require=}" 2>&1 | tee -a "$log"
 }
 
 scratch=$(mktemp -d "$RUNNER_TEMP/countersign.XXXXXXXXXXXXXXXX")
 result=$scratch/result.json
+first=$scratch/first.json
+taken=()
 log=$scratch/client.log
 touch "$log"
 # An artifact loses file modes, so this file in it names the programs.
@@ -134,11 +145,19 @@ case $SIGN_STEP in
 esac
 [ -n "${ACTIONS_ID_TOKEN_REQUEST_URL:-}" ] || fail "this job cannot get a token: add 'id-token: write' to its permissions"
 install_client
-[ "$SIGN_STEP" = ask ] || take_artifact
+[ "$SIGN_STEP" = ask ] || take_artifact countersign-artifact
+if [[ $SIGN_STEP == collect && -n $SIGN_AFTER ]]; then
+  take_artifact countersign-after-artifact
+  # This keeps the results that the artifact has brought, and fetches their evidence. Its warnings were shown when it was first collected.
+  sign "$SIGN_AFTER" >"$first" 2>"$scratch/first.log" || {
+    status=$?
+    cat "$scratch/first.log" "$first"
+    fail "the first round, $SIGN_AFTER, could not be collected again: see above" "$status"
+  }
+fi
 
 status=0
-countersign sign "--list=$SIGN_LIST" "--connection=$SIGN_CONNECTION" ${SIGN_NOTE:+"--note=$SIGN_NOTE"} "--valid-for=$SIGN_VALID_FOR" \
-  "--wait=$wait" --format=json 2>&1 >"$result" | tee -a "$log" || status=$?
+sign "$SIGN_LIST" ${SIGN_NOTE:+"--note=$SIGN_NOTE"} 2>&1 >"$result" | tee -a "$log" || status=$?
 if [[ $status != [045] ]]; then
   cat "$result"
   summarize 'Not signed'
@@ -152,6 +171,7 @@ if [ "$SIGN_STEP" = ask ]; then
 else
   [ "$status" -eq 0 ] || fail 'the release is still pending: run this job again when people have approved and the devices are up' "$status"
   require_only_listed
-  verify
+  [ -z "$SIGN_AFTER" ] || verify "$SIGN_AFTER"
+  verify "$SIGN_LIST"
   summarize 'Signed and verified'
 fi

@@ -15,6 +15,9 @@ spec:
     list:
       description: The signing list.
       default: signing.conf
+    after:
+      description: For a second round, the first round's list, which the collecting job verifies too. That job must need the first round's.
+      default: ''
     connection:
       description: The ring's connection file.
       default: ring.connection
@@ -60,6 +63,7 @@ spec:
     SIGN_CLIENT_URL: $[[ inputs.client-url ]]
     SIGN_CLIENT_SHA256: $[[ inputs.client-sha256 ]]
     SIGN_LIST: $[[ inputs.list ]]
+    SIGN_AFTER: $[[ inputs.after ]]
     SIGN_CONNECTION: $[[ inputs.connection ]]
     SIGN_FROM: $[[ inputs.from ]]
     SIGN_NOTE: {value: '$[[ inputs.note ]]', expand: false}
@@ -88,7 +92,7 @@ spec:
         GIT_LFS_SKIP_SMUDGE=1 committed read-tree --reset -u "$CI_COMMIT_SHA" &&
         committed ls-files -z ':(attr:!filter)' >"$scratch/tracked" ||
         fail 'the commit could not be read: use an image with git 2.29 or later, and the GIT_STRATEGY clone or fetch'
-      for path in "$SIGN_LIST" "$SIGN_CONNECTION"; do
+      for path in "$SIGN_LIST" "$SIGN_CONNECTION" ${SIGN_AFTER:+"$SIGN_AFTER"}; do
         [ -f "$scratch/commit/$path" ] || fail "$path is not in the commit, so an artifact could supply it: commit it" 6
       done
       while IFS= read -r -d '' path; do
@@ -160,7 +164,9 @@ $[[ inputs.name ]]-collect:
       while read -r demand; do
         [ -z "$demand" ] || demands+=("$demand")
       done <<<"$SIGN_REQUIRE"
-      countersign verify "--list=$SIGN_LIST" "--ring=$SIGN_CONNECTION" "${demands[@]/#/--require=}" 2>&1 | tee -a "$scratch/log" || exit $?
+      for list in ${SIGN_AFTER:+"$SIGN_AFTER"} "$SIGN_LIST"; do
+        countersign verify "--list=$list" "--ring=$SIGN_CONNECTION" "${demands[@]/#/--require=}" 2>&1 | tee -a "$scratch/log" || exit $?
+      done
   artifacts:
     paths:
       - $[[ inputs.from ]]

@@ -32,6 +32,7 @@ import java.util.stream.Collectors;
 public record ProjectFiles(Path directory, SetupBlock setup) {
   static final String CONNECTION = "ring.connection";
   static final String LIST = "signing.conf";
+  private static final String INDEXES = "indexes.conf";
   private static final String KEYS = "keys";
   private static final Pattern AUDIENCE = Pattern.compile("countersign:[0-9a-f]{64}");
 
@@ -136,9 +137,13 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
       throws IOException, InterruptedException {
     add(CONNECTION, connection.text());
     add(LIST, ListText.of(setup.formats(), keys));
+    boolean twoRounds = ListText.hasSecondRound(setup.formats());
+    if (twoRounds) {
+      add(INDEXES, ListText.ofIndexes(keys));
+    }
     if (setup.ci().isPresent()) {
       SetupBlock.Ci ci = setup.ci().get();
-      for (var file : Workflows.of(ci, workflow(ci), ring.genesis()).entrySet()) {
+      for (var file : Workflows.of(ci, workflow(ci), ring.genesis(), twoRounds).entrySet()) {
         add(file.getKey(), file.getValue());
       }
     }
@@ -195,7 +200,7 @@ public record ProjectFiles(Path directory, SetupBlock setup) {
         switch (ci.system()) {
           case GITHUB ->
               List.of(
-                  "Give the repository's environment 'release' a required reviewer, so that the second job waits for the approvals."
+                  "Give the repository's environment 'release' a required reviewer, so that the later jobs wait for the approvals."
                       + (ci.issuer().endsWith("/_services/token")
                           ? " Enterprise Server also needs older artifact actions: see docs/reference/ci-jobs.md#github."
                           : ""),

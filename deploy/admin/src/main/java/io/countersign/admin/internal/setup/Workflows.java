@@ -37,17 +37,51 @@ final class Workflows {
               with: {step: ask}
         collect:
           needs: build
-          runs-on: ubuntu-latest
-          environment: release
-          # A GitHub release needs contents: write. For GitHub Packages, add packages: write.
-          permissions: {contents: write, id-token: write}
-          steps:
-            - uses: %3$s
-            - uses: ./.github/actions/countersign
+      %6$s\
               with: {step: collect, require: compared=2}
-            # Your own steps, which publish dist and signed. Archive each release's evidence privately, because it names people.
+      %4$s      # Your own steps, which publish %5$s. Archive each release's evidence privately, because it names people.
             - run: make publish
               env: {GH_TOKEN: '${{ github.token }}'}
+      """;
+
+  /** Ends the job that collects the first round, and begins the one that collects the second. */
+  private static final String GITHUB_SECOND_ROUND =
+      """
+            # Signing has changed files, so their checksums need a second approval. Make other indexes before this step.
+            - run: |
+      %s\
+            - uses: ./.github/actions/countersign
+              with: {step: ask, list: indexes.conf, after: signing.conf, artifact: indexes}
+        publish:
+          needs: collect
+      %s\
+              # Ends with 'verify --list' of both rounds.
+              with: {step: collect, list: indexes.conf, after: signing.conf, artifact: indexes, require: compared=2}
+      """;
+
+  private static final String GITHUB_COLLECTING_JOB =
+      """
+          runs-on: ubuntu-latest
+          environment: release
+      %s\
+          steps:
+            - uses: %s
+            - uses: ./.github/actions/countersign
+      """;
+
+  private static final String MAY_READ = "permissions: {contents: read, id-token: write}";
+  private static final String MAY_PUBLISH =
+      """
+      # A GitHub release needs contents: write. For GitHub Packages, add packages: write.
+      permissions: {contents: write, id-token: write}
+      """;
+
+  /** Completes {@code signed} with the files that signing did not change, and lists all of it. */
+  private static final String CHECKSUMS =
+      """
+      tar -C dist --dereference --exclude='*/.?*' -c . | tar -C signed --skip-old-files -x
+      (cd signed && find . -type f -printf '%P\\0' | LC_ALL=C sort -z | xargs -0 sha256sum --) >SHA256SUMS
+      mv SHA256SUMS signed
       """;
 
   /** Versions before 6.0.2 drop a tag's annotation, which changes {@code git describe}. */
@@ -64,12 +98,13 @@ final class Workflows {
       # To add this to a pipeline that you have, see docs/reference/ci-jobs.md#gitlab.
       include:
         - component: $CI_SERVER_FQDN/$CI_PROJECT_PATH/countersign@$CI_COMMIT_SHA
-          inputs:
+          inputs: &signing
             client-url: %s
             client-sha256: '%s'
             audience: %s
             require: compared=2
             needs: [release-build]
+      %s\
       release-build:
         stage: deploy
         rules: &release [{if: $CI_COMMIT_TAG}]
@@ -83,12 +118,38 @@ final class Workflows {
         rules: *release
       sign-collect:
         rules: *release
+      %s\
       release-publish:
         stage: deploy
         rules: *release
-        needs: [sign-collect]
-        # Your own steps, which publish dist and signed. Archive each release's evidence privately, because it names people.
+        needs: [%s]
+        # Your own steps, which publish %s. Archive each release's evidence privately, because it names people.
         script: make publish
+      """;
+
+  private static final String GITLAB_SECOND_COMPONENT =
+      """
+        - component: $CI_SERVER_FQDN/$CI_PROJECT_PATH/countersign@$CI_COMMIT_SHA
+          inputs: {<<: *signing, name: indexes, list: indexes.conf, after: signing.conf, from: signed, needs: [release-indexes]}
+      """;
+
+  private static final String GITLAB_SECOND_ROUND =
+      """
+      # Signing has changed files, so their checksums need a second approval. Once people have given it, start indexes-collect.
+      release-indexes:
+        stage: deploy
+        rules: *release
+        needs: [sign-collect]
+        # Make other indexes before the checksums.
+        script: |
+      %s\
+        artifacts: {paths: [signed, evidence/*.release]}
+      indexes-ask:
+        rules: *release
+      # Ends with 'verify --list' of both rounds.
+      indexes-collect:
+        rules: *release
+        needs: [sign-collect, indexes-ask]
       """;
 
   static final String GITHUB_FILE = ".github/workflows/signed-release.yml";
@@ -103,14 +164,26 @@ final class Workflows {
    * Returns each file's content, by its path in the repository.
    *
    * @param path of the file that has the team's own steps
+   * @param twoRounds true if a second round signs the checksums of the first
    */
-  static Map<String, String> of(Ci ci, String path, Octets genesis) throws IOException {
+  static Map<String, String> of(Ci ci, String path, Octets genesis, boolean twoRounds)
+      throws IOException {
+    String published = twoRounds ? "signed" : "dist and signed";
     String client = "'" + ci.client().replace("'", "''") + "'";
     return switch (ci.system()) {
       case GITHUB ->
           Map.of(
               path,
-              GITHUB.formatted(client, ci.clientSha256(), CHECKOUT),
+              GITHUB.formatted(
+                  client,
+                  ci.clientSha256(),
+                  CHECKOUT,
+                  twoRounds
+                      ? GITHUB_SECOND_ROUND.formatted(
+                          CHECKSUMS.indent(10), collectingJob(MAY_PUBLISH))
+                      : "",
+                  published,
+                  collectingJob(twoRounds ? MAY_READ : MAY_PUBLISH)),
               ".github/actions/countersign/action.yml",
               shipped("github/action.yml"),
               ".github/actions/countersign/sign.sh",
@@ -118,10 +191,21 @@ final class Workflows {
       case GITLAB ->
           Map.of(
               path,
-              GITLAB.formatted(client, ci.clientSha256(), JobCredential.audience(genesis)),
+              GITLAB.formatted(
+                  client,
+                  ci.clientSha256(),
+                  JobCredential.audience(genesis),
+                  twoRounds ? GITLAB_SECOND_COMPONENT : "",
+                  twoRounds ? GITLAB_SECOND_ROUND.formatted(CHECKSUMS.indent(4)) : "",
+                  twoRounds ? "sign-collect, indexes-collect" : "sign-collect",
+                  published),
               "templates/countersign.yml",
               shipped("gitlab/templates/countersign.yml"));
     };
+  }
+
+  private static String collectingJob(String permissions) {
+    return GITHUB_COLLECTING_JOB.formatted(permissions.indent(4), CHECKOUT);
   }
 
   /** Returns a file of {@code deploy/ci}, which the build puts beside this class. */

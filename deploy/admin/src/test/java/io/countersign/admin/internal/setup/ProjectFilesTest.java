@@ -81,6 +81,18 @@ class ProjectFilesTest {
   }
 
   @Test
+  void checksumsGetASecondRoundOnlyIfSigningChangesFiles() throws Exception {
+    Path workflow = folder.resolve(".github/workflows/signed-release.yml");
+    write(files(SetupBlock.CiSystem.GITHUB, "raw"));
+    assertThat(folder.resolve("indexes.conf")).doesNotExist();
+    assertThat(workflow).content().contains("contents: write").doesNotContain("indexes");
+    Files.delete(workflow);
+    write(files(SetupBlock.CiSystem.GITHUB, "jar"));
+    assertThat(folder.resolve("indexes.conf")).content().contains("SHA256SUMS, as = cms");
+    assertThat(workflow).content().contains("list: indexes.conf").containsOnlyOnce("make publish");
+  }
+
+  @Test
   void namesAllFilesOfAnotherRing() throws Exception {
     ProjectFiles files = files(SetupBlock.CiSystem.GITLAB, "raw");
     write(files);
