@@ -69,3 +69,23 @@ must cs request download "$moved" --evidence
 must cs verify dist/arm/vendor.tar signed/arm/vendor.tar.sig --evidence "$moved.evidence"
 for name in dist signed evidence; do mv $name/arm $name/riscv; done
 says 6 'approved under the path arm/vendor.tar' cs verify --list moved.conf
+
+# A revoked OpenPGP key signs nothing more, and its releases are not whole.
+cat >keys.conf <<END
+version = 2, ring = local, lead = amber
+keys = [ { name = retired, purpose = document, type = ed25519, threshold = 2, quorum = 2, agents = [ agents-amber, agents-basalt, agents-cobalt ] } ]
+END
+must cs key add keys.conf --wait "$limit"
+must cs key public retired --as openpgp --user-id Retired -o retired.asc --wait "$limit"
+echo 'from = dist, to = last, sign = [ { files = "x86/*", as = openpgp, key = retired } ]' >retired.conf
+must cs sign --list retired.conf --wait "$limit"
+must cs key openpgp revoke retired.asc -o revoked.asc --wait "$limit"
+says 0 'is whole' cs verify --list retired.conf
+install -D revoked.asc keys/retired.asc
+says 13 'was revoked' cs verify --list retired.conf
+rm -r keys
+must cs key openpgp set retired revoked.asc
+says 13 'was revoked' cs verify --list retired.conf
+rm -r last
+says 1 'retired was revoked' cs sign --list retired.conf
+says 1 'retired was revoked' cs sign dist/x86/app.tar keys.conf --as openpgp --key retired
