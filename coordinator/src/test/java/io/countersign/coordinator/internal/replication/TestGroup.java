@@ -40,7 +40,7 @@ final class TestGroup implements AutoCloseable {
   static final String ENDED = "signed/3";
   static final String FAILED = "failed/1";
   private static final int SERIALIZER = EventSerializer.IDENTIFIER;
-  private static final OfflineActorSystem ACTORS = new OfflineActorSystem();
+  static final OfflineActorSystem ACTORS = new OfflineActorSystem();
 
   final List<Node> nodes = new ArrayList<>();
 

@@ -1,5 +1,6 @@
 package io.countersign.deploy.node;
 
+import akka.actor.ExtendedActorSystem;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -26,10 +27,12 @@ import io.countersign.coordinator.internal.history.RequestHistory;
 import io.countersign.coordinator.internal.notice.ApprovalListener;
 import io.countersign.coordinator.internal.replication.GroupWatch;
 import io.countersign.coordinator.internal.replication.MemberFolder;
+import io.countersign.coordinator.internal.replication.OpenRequestCloser;
 import io.countersign.coordinator.internal.retention.ArchiveSchedule;
 import io.countersign.coordinator.internal.retention.ArchiveWatch;
 import io.countersign.coordinator.internal.retention.Retention;
 import io.countersign.coordinator.internal.status.IssuerWatch;
+import io.countersign.coordinator.journal.SyncedJournal;
 import io.countersign.deploy.audit.internal.LogRetention;
 import io.countersign.deploy.cluster.Seeds;
 import io.countersign.deploy.config.Endpoint;
@@ -203,9 +206,18 @@ final class CoordinatorPart implements NodePart {
         .onFailure(NodeStopException.class, SupervisorStrategy.stop().withLoggingEnabled(false));
   }
 
+  private void closeIfRestored(ActorSystem<?> system) throws IOException {
+    if (config.database().isEmpty()) {
+      new OpenRequestCloser(
+              SyncedJournal.get(system).file(), (ExtendedActorSystem) system.classicSystem(), clock)
+          .closeIfRestored(config.journal());
+    }
+  }
+
   private Behavior<SealedEnvelope> actors(Outbox outbox) {
     return Behaviors.setup(
         context -> {
+          closeIfRestored(context.getSystem());
           CoordinatorStorage.Opened opened = storage.open(context.getSystem());
           ApiSwitch api = new ApiSwitch(context.getSystem(), opened);
           ActorRef<Object> listener = context.spawn(listener(api), "api");

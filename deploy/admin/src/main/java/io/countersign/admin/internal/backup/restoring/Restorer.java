@@ -13,6 +13,7 @@ import io.countersign.admin.internal.backup.format.BackupFile;
 import io.countersign.admin.internal.hosts.SecretMove;
 import io.countersign.admin.internal.hosts.SiteApprovers;
 import io.countersign.agent.internal.console.ConsoleFolder;
+import io.countersign.coordinator.internal.replication.OpenRequestCloser;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeConfigReader;
 import io.countersign.deploy.config.NodeKeys;
@@ -187,6 +188,10 @@ public final class Restorer {
               .console()
               .map(NodeConfig.Console::folder)
               .orElse(conf.resolveSibling(ConsoleFolder.NAME)));
+    }
+    if (node.part() instanceof NodeConfig.CoordinatorPart coordinator
+        && coordinator.database().isEmpty()) {
+      OpenRequestCloser.markRestored(coordinator.journal());
     }
     RestoredPauses pauses = new RestoredPauses(clock);
     try (NodeKeys keys = NodeKeys.open(node, clock);

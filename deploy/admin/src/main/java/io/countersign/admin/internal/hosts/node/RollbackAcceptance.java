@@ -4,6 +4,7 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.changes.RingUpdater;
+import io.countersign.coordinator.internal.replication.OpenRequestCloser;
 import io.countersign.deploy.config.NodeConfig;
 import io.countersign.deploy.config.NodeKeys;
 import io.countersign.deploy.node.LogOwners;
@@ -39,6 +40,10 @@ public final class RollbackAcceptance {
                   + " from that time differently. Make sure that no other copy of it runs.");
       if (!listener.confirm(consequences)) {
         throw new AdminException(Reason.LOCAL, RingUpdater.NOT_CONFIRMED);
+      }
+      if (config.part() instanceof NodeConfig.CoordinatorPart coordinator
+          && coordinator.database().isEmpty()) {
+        OpenRequestCloser.markRestored(coordinator.journal());
       }
       String user = System.getProperty("user.name");
       return Rollback.accept(FileLogStore.open(config.log()), owner, clock, user, reason)
