@@ -22,7 +22,7 @@ mkdir "$work/step" "$work/people"
 cd "$work/step"
 must jose jwk gen -i '{"alg": "RS256", "kid": "trial"}' -o issuer.key
 must jose jwk pub --set -i issuer.key -o issuer.jwks
-pipeline=(member add-requester pipeline --oidc-issuer https://localhost --oidc-keys issuer.jwks --oidc-claim repository=acme/app --yes)
+pipeline=(member add-requester pipeline --no-oidc-bind-key --oidc-issuer https://localhost --oidc-keys issuer.jwks --oidc-claim repository=acme/app --yes)
 
 # new_ring NAME OPTION...
 new_ring() {

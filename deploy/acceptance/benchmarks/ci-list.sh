@@ -33,7 +33,7 @@ make_ring() {
   must jose jwk gen -i '{"alg": "RS256", "kid": "trial"}' -o issuer.key
   must jose jwk pub --set -i issuer.key -o issuer.jwks
   approved member add-requester pipeline --key plain,packages --yes \
-    --oidc-issuer https://localhost --oidc-keys issuer.jwks --oidc-claim repository=acme/app
+    --no-oidc-bind-key --oidc-issuer https://localhost --oidc-keys issuer.jwks --oidc-claim repository=acme/app
   share_connection
   jq -n --arg aud "countersign:$(fingerprint amber)" '{$aud, iss: "https://localhost", repository: "acme/app", iat: (now | floor), exp: (now + 7200 | floor)}' |
     jose jws sig -I- -k issuer.key -s '{"protected": {"kid": "trial"}}' -c -o job.token

@@ -22,7 +22,7 @@ make_ring() {
   keep_public_key
   must jose jwk gen -i '{"alg": "RS256", "kid": "trial"}' -o issuer.key
   must jose jwk pub --set -i issuer.key -o issuer.jwks
-  approved member add-requester pipeline --key main --oidc-issuer https://localhost --oidc-keys issuer.jwks --oidc-claim repository=acme/app --yes
+  approved member add-requester pipeline --key main --no-oidc-bind-key --oidc-issuer https://localhost --oidc-keys issuer.jwks --oidc-claim repository=acme/app --yes
   jq -n --arg aud "countersign:$(fingerprint amber)" '{$aud, iss: "https://localhost", repository: "acme/app", iat: (now | floor), exp: (now + 3600 | floor)}' |
     jose jws sig -I- -k issuer.key -s '{"protected": {"kid": "trial"}}' -c -o job.token
 }

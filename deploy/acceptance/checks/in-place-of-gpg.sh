@@ -140,7 +140,7 @@ ln -s "$web/mock-issuer.js" "$work"
 node "$work/mock-issuer.js" >issuer.url 2>issuer.log &
 disown
 eventually test -s issuer.url
-finished member add-requester pipeline --key main,release --oidc-issuer "$(cat issuer.url)" --oidc-claim ref_protected=true --yes
+finished member add-requester pipeline --key main,release --no-oidc-bind-key --oidc-issuer "$(cat issuer.url)" --oidc-claim ref_protected=true --yes
 share_connection
 curl -sSf -H 'Authorization: Bearer mock' "$(cat issuer.url)/token?audience=countersign:$(fingerprint amber)" | jq -r .value >token
 git config --unset user.signingKey

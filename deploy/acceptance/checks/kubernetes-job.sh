@@ -34,7 +34,7 @@ start_kubernetes() {
 make_ring() {
   must cs up --one-process --devices 2 --threshold 2 --bits 2048 --heartbeat-sources 0 --record-version 6 --wait 600
   keep_public_key
-  must cs member add-requester pods --key main --oidc-issuer $issuer --oidc-keys issuer.jwks --oidc-pinned-by-hand \
+  must cs member add-requester pods --key main --no-oidc-bind-key --oidc-issuer $issuer --oidc-keys issuer.jwks --oidc-pinned-by-hand \
     --oidc-claim /kubernetes.io/namespace=site --oidc-claim /kubernetes.io/serviceaccount/name=builder --yes --wait "$limit"
   # Only the proxy knows this name, so the job cannot go around it.
   api=ring.test:$(sed -n 's/^ *api { host = "127.0.0.1", port = \([0-9]*\) }.*/\1/p' "$nodes/coordinator/node.conf")

@@ -46,7 +46,7 @@ trust_issuer() {
   node "$work/mock-issuer.js" 4b825dc642cb6eb9a060e54bf8d69288fbee4904 v2.4.0 >issuer.url 2>issuer.log 3>&- &
   eventually test -s issuer.url
   issuer=$(cat issuer.url)
-  approved member add-requester pipeline --key maven,code --oidc-issuer "$issuer" --oidc-claim ref_protected=true --yes
+  approved member add-requester pipeline --key maven,code --no-oidc-bind-key --oidc-issuer "$issuer" --oidc-claim ref_protected=true --yes
   share_connection
 }
 

@@ -11,7 +11,7 @@ trap 'kill "${mocks[@]}"' EXIT
 eventually test -s issuer.url
 eventually test -s smtp.port
 
-approved member add-requester pipeline --key main --oidc-issuer "$(cat issuer.url)" --oidc-claim ref_protected=true
+approved member add-requester pipeline --key main --no-oidc-bind-key --oidc-issuer "$(cat issuer.url)" --oidc-claim ref_protected=true
 must cs connection --output ring.connection
 approved key public main --as openpgp --user-id 'Example Releases <release@example.org>' -o release.asc
 cat >"$nodes/hub/notify.conf" <<END
@@ -45,7 +45,7 @@ collect_job() {
     runner cs "${verify[@]}" --require tag=v2.4 --require commit=$commit --require approvers=2
 }
 asked() { grep -oE '\b[0-9a-f]{64}\b' said | tail -n 1; }
-verify=(verify dist/app.tar.gz dist/app.tar.gz.asc --evidence dist/app.tar.gz.asc.evidence --ring ring.connection)
+verify=(verify dist/app.tar.gz dist/app.tar.gz.asc --evidence dist/app.tar.gz.asc.evidence --require key=main --ring ring.connection)
 
 mkdir built
 head -c 50000000 <(yes release || true) >built/app.tar.gz

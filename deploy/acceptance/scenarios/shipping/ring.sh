@@ -20,7 +20,7 @@ share_connection
 finished key settings release --unlock request --yes
 
 start_issuer
-finished member add-requester pipeline --key main,ed,built,release --oidc-issuer "$issuer" --oidc-claim ref_protected=true --yes
+finished member add-requester pipeline --key main,ed,built,release --no-oidc-bind-key --oidc-issuer "$issuer" --oidc-claim ref_protected=true --yes
 share_connection
 
 for key in main ed built tsa release; do must cs key public $key -o "$work/$key.pem"; done

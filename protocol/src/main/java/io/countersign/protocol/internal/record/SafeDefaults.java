@@ -28,7 +28,9 @@ public final class SafeDefaults {
    */
   public static final int SPARE = 2;
 
-  private static final String GITHUB = "https://token.actions.githubusercontent.com";
+  /** The issuers of github.com, GHE.com and GitHub Enterprise Server. */
+  private static final String GITHUB =
+      "https://(token\\.actions\\.(githubusercontent|[^/]+\\.ghe)\\.com|[^/]+/_services/token)(/.*)?";
 
   private SafeDefaults() {}
 
@@ -37,7 +39,7 @@ public final class SafeDefaults {
    * key.
    */
   public static boolean canBindKey(String issuer) {
-    return issuer.equals(GITHUB) || issuer.startsWith(GITHUB + "/");
+    return issuer.matches(GITHUB);
   }
 
   /** Returns the requesters whose tokens could be bound to a job's key, and are not. */

@@ -178,7 +178,13 @@ public record OidcSession(RingAccess access, Listener listener, EvidenceFetcher 
         }
       }
     }
-    throw Objects.requireNonNull(failure);
+    String refusal = String.valueOf(Objects.requireNonNull(failure).getMessage());
+    if (tokenFile.isPresent() && refusal.contains(JobCredential.audience(file.genesis()) + ":")) {
+      throw new AdminException(
+          Reason.REFUSED,
+          "oidc:audience: the requester takes only tokens that name the job's key, which one from a file cannot: have an administrator repeat 'countersign member add-requester' with --no-oidc-bind-key");
+    }
+    throw failure;
   }
 
   /** A file may be given a new token. A pipe can be read only once. */

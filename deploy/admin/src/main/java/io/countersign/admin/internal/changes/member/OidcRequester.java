@@ -15,11 +15,9 @@ import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
-import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.oidc.HandPinning;
 import io.countersign.protocol.evidence.internal.oidc.JobCredential;
 import io.countersign.protocol.evidence.internal.oidc.JobRequests;
-import io.countersign.protocol.internal.record.SafeDefaults;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -49,12 +47,11 @@ public record OidcRequester(
     Optional<Boolean> bindKey,
     String person,
     List<String> keys) {
+  private static final String GITLAB = "https://gitlab.com";
+
   /** Issuers that anyone can use, where a branch's name alone identifies nobody. */
   private static final Set<String> SHARED =
-      Set.of(
-          "https://token.actions.githubusercontent.com",
-          "https://gitlab.com",
-          "https://agent.buildkite.com");
+      Set.of("https://token.actions.githubusercontent.com", GITLAB, "https://agent.buildkite.com");
 
   private static final Set<String> OWNERS =
       Set.of(
@@ -97,15 +94,11 @@ public record OidcRequester(
     OidcIdentity identity = identity(updater.ring());
     Octets genesis = updater.ring().genesis();
     boolean binds = JobCredential.bindsKey(identity, genesis);
-    List<String> notes =
-        new ArrayList<>(
-            binds
-                ? List.of(
-                    "Its jobs must fetch their tokens themselves, as on GitHub Actions."
-                        + (Feature.SAFE_DEFAULTS.in(updater.ring().formatVersion())
-                            ? ""
-                            : " Clients and nodes of release 0.3.0 refuse them."))
-                : unboundWarning(issuer));
+    List<String> notes = new ArrayList<>();
+    notes.add(
+        binds
+            ? "Its jobs must fetch their tokens themselves, as on GitHub Actions. Jobs that read a token from a file, as on GitLab or Kubernetes, need --no-oidc-bind-key."
+            : "Its tokens are bound to no job, so a stolen one can ask until it expires.");
     if (HandPinning.isMarked(identity)) {
       notes.add(
           "Its issuer's keys are pinned by hand, so nothing reports new or withdrawn ones. When they change, repeat this command with --oidc-keys FILE.");
@@ -116,18 +109,6 @@ public record OidcRequester(
         "requester %s accepts tokens with the audience %s%s"
             .formatted(
                 name, JobCredential.audience(genesis), binds ? ":HASH-OF-THE-JOB'S-KEY" : ""));
-  }
-
-  /**
-   * Warns of unbound tokens of GitHub Enterprise Server and GHE.com. They are not bound by default,
-   * because jobs that use a token file would fail.
-   */
-  static List<String> unboundWarning(String issuer) {
-    return issuer.matches(
-            "https://([^/]+/_services/token|token\\.actions\\.[^/]+\\.ghe\\.com)(/.*)?")
-        ? List.of(
-            "A stolen token of this issuer can ask. Add --oidc-bind-key, unless its jobs read their tokens from a file.")
-        : List.of();
   }
 
   private Map<String, String> issuerKeys() throws IOException, InterruptedException {
@@ -169,18 +150,23 @@ public record OidcRequester(
     require(
         !required.isEmpty() && (!SHARED.contains(issuer) || namesOwner(required)),
         "any project of this issuer could ask: name yours with --oidc-claim repository_id=ID (GitHub), project_id=ID (GitLab) or organization_slug=NAME (Buildkite)");
-    if (bindKey.orElse(given || bindsByDefault(ring))) {
+    if (bindKey.orElseGet(() -> given || bindsByDefault(ring))) {
       required.put(binding.getKey(), binding.getValue());
     }
     return required;
   }
 
+  /** Only a requester that is unbound already stays so, because new keys must not stop its jobs. */
   private boolean bindsByDefault(Ring ring) {
-    Optional<OidcIdentity> old = JobRequests.identity(ring.policy(), name);
-    return old.filter(one -> JobCredential.bindsKey(one, ring.genesis())).isPresent()
-        || (old.filter(one -> one.issuer().equals(issuer)).isEmpty()
-            && Feature.SAFE_DEFAULTS.in(ring.formatVersion())
-            && SafeDefaults.canBindKey(issuer));
+    boolean binds =
+        JobRequests.identity(ring.policy(), name)
+            .filter(old -> old.issuer().equals(issuer))
+            .map(old -> JobCredential.bindsKey(old, ring.genesis()))
+            .orElse(true);
+    require(
+        !binds || !issuer.equals(GITLAB),
+        "GitLab cannot bind a token to its job's key, so a stolen one can ask until it expires: accept that with --no-oidc-bind-key");
+    return binds;
   }
 
   /** A wildcard must follow the owner's whole name, because anyone can register a longer one. */

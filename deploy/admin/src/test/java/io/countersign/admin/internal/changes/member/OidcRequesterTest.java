@@ -1,11 +1,13 @@
 package io.countersign.admin.internal.changes.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.OidcIdentity;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.internal.record.SafeDefaults;
 import io.countersign.protocol.testing.MockIssuer;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
@@ -49,7 +51,7 @@ class OidcRequesterTest {
   }
 
   @Test
-  void anUpgradedRingBindsTheTokensOfGitHubUnlessToldOtherwise() {
+  void aNewRequesterBindsTheTokensOfEveryIssuerUnlessToldOtherwise() {
     TestRing made = TestRing.of(2, 3);
     Ring ring = made.freshRing();
     String github = "https://token.actions.githubusercontent.com";
@@ -65,13 +67,15 @@ class OidcRequesterTest {
                     "",
                     List.of())
                 .required(ring);
-    assertThat(required.apply(github, Optional.empty())).containsOnlyKeys("sub");
 
-    new TestPeople(made).upgrade(ring);
-
-    assertThat(required.apply(github, Optional.empty())).containsOnlyKeys("sub", "aud");
-    assertThat(required.apply(github, Optional.of(false))).containsOnlyKeys("sub");
-    assertThat(required.apply("https://gitlab.com", Optional.empty())).containsOnlyKeys("sub");
+    for (String issuer :
+        List.of(github, "https://git.example.org/_services/token", "https://a.b")) {
+      assertThat(required.apply(issuer, Optional.empty())).containsOnlyKeys("sub", "aud");
+      assertThat(required.apply(issuer, Optional.of(false))).containsOnlyKeys("sub");
+    }
+    assertThatThrownBy(() -> required.apply("https://gitlab.com", Optional.empty()))
+        .hasMessageContaining("--no-oidc-bind-key");
+    assertThat(required.apply("https://gitlab.com", Optional.of(false))).containsOnlyKeys("sub");
   }
 
   @Test
@@ -92,9 +96,13 @@ class OidcRequesterTest {
   }
 
   @Test
-  void warnsOfUnboundTokensOfGitHubEnterprise() {
-    assertThat(OidcRequester.unboundWarning("https://git.example.org/_services/token")).hasSize(1);
-    assertThat(OidcRequester.unboundWarning("https://token.actions.acme.ghe.com")).hasSize(1);
-    assertThat(OidcRequester.unboundWarning("https://gitlab.com")).isEmpty();
+  void statusCanAdviseBindingForEveryGitHub() {
+    assertThat(
+            List.of(
+                "https://token.actions.githubusercontent.com/acme",
+                "https://git.example.org/_services/token",
+                "https://token.actions.acme.ghe.com"))
+        .allMatch(SafeDefaults::canBindKey);
+    assertThat(SafeDefaults.canBindKey("https://gitlab.com")).isFalse();
   }
 }

@@ -94,8 +94,8 @@ public final class AddRequesterCommand implements Callable<Integer> {
       names = "--oidc-bind-key",
       negatable = true,
       description =
-          "Accept only tokens that name the job's temporary key, so that a stolen one is useless."
-              + " The job must be able to choose the audience, as on GitHub Actions, for which it is the default in a new or upgraded ring.")
+          "Accept only tokens that name the job's temporary key, so that a stolen one is useless (default for a new requester or issuer)."
+              + " Jobs that read their token from a file, as on GitLab or Kubernetes, need --no-oidc-bind-key.")
   private Optional<Boolean> bindKey = Optional.empty();
 
   @Override
