@@ -57,12 +57,12 @@ done
 say "a batch with the largest statement, within the command's own heap"
 jq -c '.predicate.padding = "x" * 16776000' app.intoto >large.intoto
 must "$countersign" sign app.intoto large.intoto --as dsse --evidence --force
-must cs verify large.intoto.dsse.json --evidence large.intoto.dsse.json.evidence
+must cs verify large.intoto.dsse.json --evidence large.intoto.dsse.json.evidence --require key=main
 cs key public main >key.pem
 attested=(cosign verify-blob-attestation --key key.pem --insecure-ignore-tlog --type slsaprovenance1 --signature large.intoto.dsse.json app.tar)
 must "${attested[@]}"
 must "$countersign" sign image.intoto large.intoto --as dsse --bundle --evidence --force
-must cs verify large.intoto.sigstore.json --evidence large.intoto.sigstore.json.evidence
+must cs verify large.intoto.sigstore.json --evidence large.intoto.sigstore.json.evidence --require key=main
 bundled=(cosign verify-blob-attestation --key key.pem --insecure-ignore-tlog --type slsaprovenance1 --bundle large.intoto.sigstore.json app.tar)
 must "${bundled[@]}"
 echo altered >>app.tar

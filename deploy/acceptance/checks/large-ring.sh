@@ -95,7 +95,7 @@ stop basalt
 start "$countersign" cobalt
 echo "a document" >"$work/document"
 expect 0 "$countersign" sign "$work/document" --key release --evidence --wait 180 >"$work/said.log" 2>&1
-expect 0 "$countersign" verify "$work/document" "$work/document.sig" --evidence "$work/document.evidence" >"$work/said.log" 2>&1
+expect 0 "$countersign" verify "$work/document" "$work/document.sig" --evidence "$work/document.evidence" --require key=release >"$work/said.log" 2>&1
 expect 0 "$countersign" audit verify "$nodes/cobalt" --witness "$nodes/coordinator" >"$work/said.log" 2>&1
 say "the absent device caught up and signed; evidence and log are sound"
 

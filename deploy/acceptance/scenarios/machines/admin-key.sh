@@ -20,7 +20,7 @@ eventually has_no_share pair
 says 3 '' cs sign "$(document)" --key pair
 signed=$work/signed-by-pair
 must cs verify "$signed" "$signed.sig" --public-key pair.pem
-must cs verify "$signed" "$signed.sig" --evidence "$signed.evidence" --ring "$(fingerprint)"
+must cs verify "$signed" "$signed.sig" --evidence "$signed.evidence" --require key=pair --ring "$(fingerprint)"
 further_key pair document
 says 1 pair cs key add pair.conf
 says 3 '' cs key delete swa --yes

@@ -6,11 +6,11 @@ head -c 2000000 /dev/zero >c.bin
 
 must cs sign a.txt b.txt c.bin --evidence
 for name in a.txt b.txt c.bin; do verifies $name; done
-says 0 'batch' cs verify c.bin c.bin.sig --evidence c.bin.evidence
+says 0 'batch' cs verify c.bin c.bin.sig --evidence c.bin.evidence --require key=main
 
 grant=$(cs request grant --count 2 --valid 1h 2>said)
 must cs sign one.txt --grant "$grant" --evidence
-says 0 'grant' cs verify one.txt one.txt.sig --evidence one.txt.evidence
+says 0 'grant' cs verify one.txt one.txt.sig --evidence one.txt.evidence --require key=main
 says 0 'may sign unseen documents with key main, 1 of 2 used' cs status
 says 0 'did not see this document' cs request list --state signed --text "$grant"
 must cs sign --grant two.txt

@@ -15,7 +15,7 @@ file=$(document) other=$(document) third=$(document)
 ed "$file" --evidence
 verifies_ed25519 "$file" ed.pem
 for form in pem jwk ssh minisign openpgp; do says 0 'good Ed25519' cs verify "$file" "$file.sig" --public-key ed.$form; done
-proof=("$file.sig" --evidence "$file.evidence" --ring "$(fingerprint)")
+proof=("$file.sig" --evidence "$file.evidence" --require key=ed --ring "$(fingerprint)")
 COUNTERSIGN_CLIENT_OPTS=-Dcountersign.libsodium=absent says 0 'good Ed25519' "$countersign" verify "$file" "${proof[@]}"
 says 10 '' cs verify "$other" "${proof[@]}"
 must cs key refresh ed --wait "$limit"
@@ -35,14 +35,14 @@ must git -C repo -c gpg.ssh.allowedSignersFile=../allowed_signers verify-tag "$(
 
 says 0 'imported: 1' gpg --batch --no-autostart --import ed.openpgp
 ed large --as openpgp --evidence
-says 0 'signed by' cs verify large large.asc --evidence large.asc.evidence
+says 0 'signed by' cs verify large large.asc --evidence large.asc.evidence --require key=ed
 says 0 'Good signature' gpg --no-autostart --verify large.asc large
 apt_repository ed.openpgp
 ed repo/Release --as openpgp-clear -o repo/InRelease
 says 0 InRelease apt-get update --error-on=any
 
 ed large --as minisign --trusted-comment 'Release 2.4' --evidence
-says 0 'signed by' cs verify large large.minisig --evidence large.minisig.evidence
+says 0 'signed by' cs verify large large.minisig --evidence large.minisig.evidence --require key=ed
 says 6 'another document or signature' cs verify large large.minisig --evidence large.asc.evidence
 says 0 'Trusted comment: Release 2.4' minisign -Vm large -p ed.minisign
 for suffix in sig asc minisig; do says 10 changed cs verify "$file" large.$suffix --public-key ed.pem; done

@@ -23,7 +23,7 @@ absent disk.img.p7s
   absent disk.img.p7s.pending
   must openssl cms -verify -binary -inform DER -in disk.img.p7s -content disk.img -CAfile ../root.pem -out /dev/null
   must certtool --p7-verify --inder --infile disk.img.p7s --load-data disk.img --load-ca-certificate ../root.pem
-  must cs verify disk.img disk.img.p7s --evidence disk.img.p7s.evidence
+  must cs verify disk.img disk.img.p7s --evidence disk.img.p7s.evidence --require key=main
 )
 says 10 '' cs verify disk.img second/disk.img.p7s --public-key chain.pem
 

@@ -30,4 +30,4 @@ refused index.js 'does not parse as csr'
 says 1 'x509, crl, ocsp' cs key purposes main pdf
 must cs key purposes main document
 signed large
-for file in empty request-info; do must cs verify $file $file.sig --evidence $file.evidence --ring "$(fingerprint)"; done
+for file in empty request-info; do must cs verify $file $file.sig --evidence $file.evidence --require key=main --ring "$(fingerprint)"; done

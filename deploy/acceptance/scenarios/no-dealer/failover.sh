@@ -43,7 +43,7 @@ await_up amber basalt
 eventually listed
 none "the group lacks requests" comm -23 before <(listed)
 must cs request download "$id" --output again.sig --evidence
-must cs verify "$earlier" again.sig --evidence again.evidence
+must cs verify "$earlier" again.sig --evidence again.evidence --require key=main
 approve "$open" bo
 must cs sign "$file" --evidence --wait "$limit"
-must cs verify "$file" "$file.sig" --evidence "$file.evidence"
+must cs verify "$file" "$file.sig" --evidence "$file.evidence" --require key=main

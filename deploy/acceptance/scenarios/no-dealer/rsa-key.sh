@@ -6,5 +6,5 @@ cs key public legacy >legacy.pem
 file=$(document)
 approved sign "$file" --key legacy --evidence
 verifies "$file" legacy.pem
-must cs verify "$file" "$file.sig" --evidence "$file.evidence" --ring "$(fingerprint)"
+must cs verify "$file" "$file.sig" --evidence "$file.evidence" --require key=legacy --ring "$(fingerprint)"
 approved key delete legacy --yes

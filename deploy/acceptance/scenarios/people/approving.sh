@@ -13,8 +13,8 @@ says 0 'ada (person)' at bo approve "$id" --yes
 has said 'Too early'
 must cs sign release.txt --wait "$limit" --evidence
 verifies release.txt
-says 0 'bo (person)' cs verify release.txt release.txt.sig --evidence release.txt.evidence
-says 14 'refused by cy: Too early' cs verify release.txt release.txt.sig --evidence release.txt.evidence --require refusals=0
+says 0 'bo (person)' cs verify release.txt release.txt.sig --evidence release.txt.evidence --require key=main
+says 14 'refused by cy: Too early' cs verify release.txt release.txt.sig --evidence release.txt.evidence --require key=main --require refusals=0
 cp release.txt* "$work"
 eventually grep -q request.ended notices
 has notices 'request.refusal.*Too early'

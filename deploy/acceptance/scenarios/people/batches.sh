@@ -29,7 +29,7 @@ must cs sign a.txt b.txt c.txt --evidence --wait "$limit"
 boot cobalt
 await_up cobalt
 for name in a b c; do verifies $name.txt; done
-says 0 'dee (person)' cs verify b.txt b.txt.sig --evidence b.txt.evidence
+says 0 'dee (person)' cs verify b.txt b.txt.sig --evidence b.txt.evidence --require key=main
 
 grant=$(ask grant --key nightly --count 5)
 approve "$grant" ada dee

@@ -10,4 +10,4 @@ says 3 revoked at cy inbox
 locks_follow
 remember 'approvers=ada fay'
 says 0 'revoke approver cy' at fay ring history
-says 0 'ada (person)' cs verify "$work/release.txt" "$work/release.txt.sig" --evidence "$work/release.txt.evidence"
+says 0 'ada (person)' cs verify "$work/release.txt" "$work/release.txt.sig" --evidence "$work/release.txt.evidence" --require key=main

@@ -34,7 +34,7 @@ share_connection
 lacks "$people/ring.connection" interim
 file=$(document)
 people_sign "$file" --key main --evidence
-must cs verify "$file" "$file.sig" --evidence "$file.evidence"
+must cs verify "$file" "$file.sig" --evidence "$file.evidence" --require key=main
 says 6 'history starts empty' cs audit signatures --key main
 
 says '[12]' 'this host is behind' on returned doctor

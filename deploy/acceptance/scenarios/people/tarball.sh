@@ -15,7 +15,7 @@ must at bo approve "$id" --document "$(tarball)" --yes
 )
 must "$client_launcher" sign countersign.tar.gz --evidence --wait "$limit"
 verifies countersign.tar.gz
-says 0 'fay (person)' cs verify countersign.tar.gz countersign.tar.gz.sig --evidence countersign.tar.gz.evidence
+says 0 'fay (person)' cs verify countersign.tar.gz countersign.tar.gz.sig --evidence countersign.tar.gz.evidence --require key=main
 for device in cobalt dolomite; do must cs audit verify "$(directory_of $device)"; done
 # Devices log their peers' heads every ten minutes. If that fell between a backup and the loss, the audit must report the lost entries.
 for device in amber basalt; do

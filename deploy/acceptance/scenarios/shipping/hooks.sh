@@ -3,7 +3,7 @@
 echo "header of $PWD" >header
 must cs sign - --name piped.rpm --as openpgp -o out/ --evidence --wait "$limit" <header
 says 0 'document .*piped.rpm' cs request list --text "$(sha256sum header | cut -d' ' -f1)"
-says 0 'the document confirms' cs verify header out/piped.rpm.asc --evidence out/piped.rpm.asc.evidence
+says 0 'the document confirms' cs verify header out/piped.rpm.asc --evidence out/piped.rpm.asc.evidence --require key=main
 
 mkdir conf
 printf 'Codename: stable\nComponents: main\nArchitectures: amd64\nSignWith: !sign\n' >conf/distributions

@@ -32,7 +32,7 @@ says 3 'counts only approvers who compared' at pia approve "$id" --yes
 for name in pia ravi; do must at $name approve "$id" --document "$PWD/dist" --yes; done
 must cs "${sign[@]}" --wait "$limit"
 must sq verify --signer-cert "$work/strict.asc" --detached signed/app.tar.asc dist/app.tar
-verify=(cs verify dist/app.tar signed/app.tar.asc --evidence signed/app.tar.asc.evidence)
+verify=(cs verify dist/app.tar signed/app.tar.asc --evidence signed/app.tar.asc.evidence --require key=strict)
 says 0 'compared with their own copy: pia, ravi' "${verify[@]}" --require compared=2 --require format=openpgp
 says 14 '2 people compared' "${verify[@]}" --require compared=3
 soon 0 'compared with their own copy: pia, ravi' cs request list --key strict --state signed

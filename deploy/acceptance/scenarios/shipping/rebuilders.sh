@@ -27,7 +27,7 @@ says '[45]' '' "${altered[@]}" --wait 0
 must ci_job "${release[@]}" --wait "$limit"
 has said 'build of widget-1-1.0-1.noarch.rpm differs'
 must rpm_accepts built.asc signed/*.rpm
-verify=(cs verify signed/widget-2-1.0-1.noarch.rpm --evidence signed/widget-2-1.0-1.noarch.rpm.evidence)
+verify=(cs verify signed/widget-2-1.0-1.noarch.rpm --evidence signed/widget-2-1.0-1.noarch.rpm.evidence --require key=built)
 says 0 'matches the build at agents-basalt' "${verify[@]}" --require rebuilders=2
 has said 'build of widget-1-1.0-1.noarch.rpm differs'
 says 14 'somebody refused' "${verify[@]}" --require refusals=0

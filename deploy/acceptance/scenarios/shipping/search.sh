@@ -24,7 +24,7 @@ approved sign widget.rpm widget.src.rpm --as rpm --key granted
 says 0 'use --signature' at pia request list --text "$(sha256sum widget-signed.rpm | cut -d' ' -f1)"
 says 0 'approved  *pia, ravi' at pia request list --signature widget-signed.rpm
 must at pia request download "$(asked | cut -c-12)" --evidence -o found.sig
-says 0 'of 2 in batch' cs verify widget-signed.rpm --evidence found.evidence --ring local
+says 0 'of 2 in batch' cs verify widget-signed.rpm --evidence found.evidence --require key=granted --ring local
 # Pia approves nothing for the key ed, so she cannot conclude that the ring did not sign.
 says 12 '^unknown: .*valid signature of key ed' at pia request list --signature notes.txt.asc --document notes.txt
 

@@ -20,10 +20,10 @@ for file in "${files[@]}"; do
   has said 'Text description: Widget'
   lacks said 'invalid PE checksum'
 done
-says 0 'good Authenticode signature' cs verify signed/setup.msi --evidence signed/setup.msi.evidence --ring "$(fingerprint)"
+says 0 'good Authenticode signature' cs verify signed/setup.msi --evidence signed/setup.msi.evidence --require key=main --ring "$(fingerprint)"
 
 # Too large for a request to enclose.
 truncate -s 2M widget.ko
 must cs sign widget.ko --as cms --no-attributes --key main --certificate "$work/main.crt" --evidence --wait "$limit"
 must openssl cms -verify -binary -inform DER -in widget.ko.p7s -content widget.ko -certfile "$work/main.crt" -noverify -out /dev/null
-says 0 'good CMS signature' cs verify widget.ko widget.ko.p7s --evidence widget.ko.p7s.evidence --ring "$(fingerprint)"
+says 0 'good CMS signature' cs verify widget.ko widget.ko.p7s --evidence widget.ko.p7s.evidence --require key=main --ring "$(fingerprint)"

@@ -9,7 +9,7 @@ says 4 'bo has signed, but must do so again' at cy approve "$(cat waiting.id)" -
 must at bo approve "$(cat waiting.id)" --for eve --yes
 must cs sign waiting --key ed --valid 168 --note 'Release 2.5' --evidence --wait "$limit"
 verifies_ed25519 waiting team-ed.pem
-says 0 'comment from ada: "Looks right"' cs verify waiting waiting.sig --evidence waiting.evidence
+says 0 'comment from ada: "Looks right"' cs verify waiting waiting.sig --evidence waiting.evidence --require key=ed
 signs --home runner
 # The history has what the release signed, and who approved for whom.
 says 0 'bo and cy for eve' cs request list --text 'release 2.5' --approved-by cy --csv

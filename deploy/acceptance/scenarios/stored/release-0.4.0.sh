@@ -9,7 +9,7 @@ approve "$(cat waiting.id)" bo
 must cs sign waiting --key ed --valid 168 --wait "$limit"
 verifies_ed25519 waiting team-ed.pem
 
-old=$(cs verify old old.sig --evidence old.evidence | sed -n 's/.*: request \([0-9a-f]\{64\}\).*/\1/p')
+old=$(cs verify old old.sig --evidence old.evidence --require key=main | sed -n 's/.*: request \([0-9a-f]\{64\}\).*/\1/p')
 says 0 "$old .* signed" cs request list --text "$old"
 must cs request download "$old" --output archived.sig
 must cmp old.sig archived.sig
@@ -41,7 +41,7 @@ says 0 'upgrade the ring for good' cs ring history
 must cs key refresh main --upgrade-records --wait "$limit"
 says 0 'writes records of version 5' cs ring formats
 signs --evidence
-must cs verify "$file" "$file.sig" --evidence "$file.evidence"
+must cs verify "$file" "$file.sig" --evidence "$file.evidence" --require key=main
 says 0 'releases before 0.6.0' cs ring upgrade --record-version 6 --wait "$limit"
 says 0 'writes records of version 6' cs ring formats
 signs

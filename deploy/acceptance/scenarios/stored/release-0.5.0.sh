@@ -27,7 +27,7 @@ must openssl dgst -sha256 -verify team-people-main.pem -signature waiting/main-r
 signs
 cp "$file" builds
 must cs sign "$file" --key built --as openpgp --evidence --wait "$limit"
-must cs verify "$file" "$file.asc" --evidence "$file.asc.evidence" --require rebuilders=2
+must cs verify "$file" "$file.asc" --evidence "$file.asc.evidence" --require key=built --require rebuilders=2
 
 # The coordinator's copies answer without the requester's.
 rm -r "$nodes"/../client/openpgp-*.pgp "$nodes/../backup-receipts"

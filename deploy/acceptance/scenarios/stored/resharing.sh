@@ -34,7 +34,7 @@ stop_load
 # The replacement signs, and early evidence still verifies.
 stop_nodes dolomite
 signs --evidence
-for signed in "$file" "$work/early"; do must cs verify "$signed" "$signed.sig" --evidence "$signed.evidence"; done
+for signed in "$file" "$work/early"; do must cs verify "$signed" "$signed.sig" --evidence "$signed.evidence" --require key=main; done
 cs key public main | cmp - "$public_key"
 must cs audit verify "$nodes/../removed/basalt" --witness "$nodes/coordinator"
 # With the lost amber's share it could sign in the last epoch, so the next step's revocations need its confirmation.

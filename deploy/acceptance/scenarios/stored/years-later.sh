@@ -40,4 +40,4 @@ must cs audit evidence "$request" journal --output record.evidence
 record=$(cat "$renewal")
 printf %s "${record%.*}" >record
 printf %s "${record##*.}" | jose b64 dec -i - >record.sig
-says 0 "as 'renewal-[0-9]*-of-embedded'" cs verify record record.sig --evidence record.evidence
+says 0 "as 'renewal-[0-9]*-of-embedded'" cs verify record record.sig --evidence record.evidence --require key=swa

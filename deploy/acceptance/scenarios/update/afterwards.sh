@@ -10,6 +10,6 @@ says 2 'certificate revoked' openssl verify -crl_check -CAfile "$work/root.pem" 
 unseal
 must cs 'do' decrypt "${invoices[@]}" "$work/invoice.enc" -o invoice
 must cmp invoice "$work/invoice"
-must cs verify "$work/invoice" "$work/invoice.sig" --evidence "$work/invoice.evidence"
+must cs verify "$work/invoice" "$work/invoice.sig" --evidence "$work/invoice.evidence" --require key=main
 with_cards bo cy
 says 0 'key main: the share matches' cs backup verify "$work"/usb/amber-*.backup "${cards[@]}"

@@ -176,6 +176,7 @@ class Release050SamplesIT {
           list(samples.file("signed/" + name), input.getFileName() + ".*(?<!evidence)").get(0);
       List<Object> words =
           new ArrayList<>(List.of("verify", output, "--evidence", evidence(output), "--ring=team"));
+      words.add("--require=key=" + name.split("-", 2)[0]);
       if (!output.endsWith(input.getFileName())) {
         words.add(1, input);
       }

@@ -137,10 +137,11 @@ class Release060SamplesIT {
 
   @ParameterizedTest
   @CsvSource({
-    "dist/large.bin, finished/signed/large.bin.asc, finished/evidence/large.bin.asc.evidence, 2",
-    "substituted, substituted.sig, substituted.evidence, 1"
+    "dist/large.bin, finished/signed/large.bin.asc, finished/evidence/large.bin.asc.evidence, strict, 2",
+    "substituted, substituted.sig, substituted.evidence, people-main, 1"
   })
-  void evidenceSaysHowManyCompared(String document, String signature, String evidence, int count) {
+  void evidenceSaysHowManyCompared(
+      String document, String signature, String evidence, String key, int count) {
     assertThat(List.of(count, count + 1))
         .map(
             demand ->
@@ -149,6 +150,7 @@ class Release060SamplesIT {
                     samples.file(document),
                     samples.file(signature),
                     "--evidence=" + samples.file(evidence),
+                    "--require=key=" + key,
                     "--require=compared=" + demand))
         .containsExactly(0, 14);
   }

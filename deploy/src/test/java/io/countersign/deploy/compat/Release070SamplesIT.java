@@ -113,6 +113,7 @@ class Release070SamplesIT {
                     samples.file("dist/" + file),
                     samples.file("finished/signed/" + file + ending),
                     "--evidence=" + samples.file(evidence),
+                    "--require=key=" + (ending.equals(".minisig") ? "minisign" : "packages"),
                     "--require=compared=" + demand))
         .containsExactly(0, 14);
   }

@@ -38,12 +38,27 @@ class ReleasedSamplesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"parallel,embedded", "serial,embedded", "further,embedded", "imported,database"})
-  void evidenceVerifies(String document, String ring) {
-    String path = file(document).toString();
+  @CsvSource({
+    "parallel, embedded, main",
+    "serial, embedded, main",
+    "further, embedded, further",
+    "imported, database, main"
+  })
+  void evidenceVerifies(String document, String ring, String key) {
+    assertThat(verify(document, "--ring=" + ring, "--require=key=" + key)).isZero();
+  }
 
-    assertThat(run("verify", path, path + ".sig", "--evidence", path + ".evidence", "--ring", ring))
-        .isZero();
+  @Test
+  void theKeyMustBeNamedUnlessTheRingHasOnlyOneForFiles() {
+    assertThat(verify("imported", "--ring=database", "--format=json")).isZero();
+    assertThat(verify("further", "--ring=embedded", "--format=json")).isEqualTo(14);
+    assertThat(verify("further", "--ring=embedded", "--require=requester=operator")).isEqualTo(14);
+    assertThat(verify("further", "--ring=embedded", "--require=key=main")).isEqualTo(14);
+  }
+
+  private int verify(String document, String ring, String option) {
+    String path = file(document).toString();
+    return run("verify", path, path + ".sig", "--evidence", path + ".evidence", ring, option);
   }
 
   @Test

@@ -41,7 +41,11 @@ public final class Demands {
       List.of(
           "repository", "tag", "branch", "commit", "workflow", "event", "run", "actor", "issuer");
 
+  /** For a requester who checks the results of their own files. */
+  static final Demands NONE = new Demands(List.of(), /* allowSigningInput= */ true);
+
   private final List<Demand> all;
+  private final boolean allowSigningInput;
 
   private record Demand(String name, String value) {}
 
@@ -49,7 +53,17 @@ public final class Demands {
    * @throws AdminException if one is malformed
    */
   public Demands(List<String> typed) {
-    all = typed.stream().map(Demands::parse).toList();
+    this(typed, /* allowSigningInput= */ false);
+  }
+
+  /**
+   * @param allowSigningInput true to accept a file that may have been approved as the signed bytes
+   *     of another
+   * @throws AdminException if one is malformed
+   */
+  public Demands(List<String> typed, boolean allowSigningInput) {
+    this.all = typed.stream().map(Demands::parse).toList();
+    this.allowSigningInput = allowSigningInput;
   }
 
   private static Demand parse(String typed) {
@@ -88,6 +102,15 @@ public final class Demands {
     return all.stream()
         .map(Demand::name)
         .anyMatch(List.of("compared", "rebuilder", "rebuilders")::contains);
+  }
+
+  /** Returns true if a file passes that may not be the one that its approvers compared. */
+  boolean allowDoubt() {
+    return allowSigningInput && !needComparison();
+  }
+
+  boolean nameKey() {
+    return all.stream().anyMatch(one -> one.name().equals("key"));
   }
 
   boolean isEmpty() {

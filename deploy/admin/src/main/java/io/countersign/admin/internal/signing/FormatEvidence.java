@@ -90,7 +90,7 @@ record FormatEvidence(String sentence, EvidenceReport report, Optional<SubjectCh
       // Anybody can wrap a raw signature in a sigstore bundle, or in CMS without attributes.
       if (read.digest(request.algorithm()).equals(request.dochash())) {
         EvidenceScope.requireOwnBytes(request, EvidenceFiles.subject(read));
-        return EvidenceScope.doubt(request, read.content());
+        return EvidenceScope.doubt(request, read.content(), document.get());
       }
     }
     EvidenceScope.requireFormat(request, verifier);

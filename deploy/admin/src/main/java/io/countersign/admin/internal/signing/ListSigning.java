@@ -217,7 +217,7 @@ public final class ListSigning {
 
   private ListVerification verification() {
     return new ListVerification(
-        files, TrustAnchor.of(session.ring().genesis()), new Demands(List.of()));
+        files, TrustAnchor.of(session.ring().genesis()), Demands.NONE);
   }
 
   private ReleaseRequests.Part part(

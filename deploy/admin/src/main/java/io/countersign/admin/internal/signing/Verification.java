@@ -328,11 +328,12 @@ public final class Verification {
       if (proven) {
         EvidenceRecords trusted = records();
         SplitEvidence given = givenEvidence();
-        FormatEvidence found =
-            FormatEvidence.check(verifier, document, given, trusted.verify(given), parameters);
+        Ring then = trusted.verify(given);
+        FormatEvidence found = FormatEvidence.check(verifier, document, given, then, parameters);
         Optional<String> doubt = found.requireInScope(verifier, document, demands);
         return doubted(
-            judged(found.sentence(), given, found.report(), found.subject(), /* bare= */ false),
+            judged(
+                found.sentence(), given, then, found.report(), found.subject(), /* bare= */ false),
             doubt);
       }
       if (Keyring.verifies(verifier.format()) && hasKeyring()) {
@@ -373,8 +374,14 @@ public final class Verification {
         EvidenceScope.requireOwnBytes(request, document);
       }
       return doubted(
-          judged("good " + request.alg() + " signature", given, found, subject, /* bare= */ true),
-          EvidenceScope.doubt(request, read.content()));
+          judged(
+              "good " + request.alg() + " signature",
+              given,
+              then,
+              found,
+              subject,
+              /* bare= */ true),
+          EvidenceScope.doubt(request, read.content(), Path.of(file)));
     } catch (EvidenceException e) {
       return outOfScope(e);
     } catch (AdminException refused) {
@@ -386,15 +393,18 @@ public final class Verification {
     return failed(new VerificationException(Kind.ALTERED, "NOT ACCEPTED: " + e.getMessage()));
   }
 
-  /** Adds a caveat to a good result. A file that may not be the approved one meets no demand. */
+  /** Fails a good result for a file that may not be the approved one, unless that is allowed. */
   private Result doubted(Result result, Optional<String> doubt) {
     if (doubt.isEmpty() || result.failure().isPresent()) {
       return result;
     }
-    if (demands.isEmpty()) {
+    if (demands.allowDoubt()) {
       return new Result(result.sentence() + "; but " + doubt.get(), result.evidence());
     }
-    String verdict = "NOT ACCEPTED, although the signature is good: " + doubt.get();
+    String verdict =
+        "NOT ACCEPTED, although the signature is good: "
+            + doubt.get()
+            + (demands.needComparison() ? "" : ", or accept yours with --allow-signing-input");
     return new Result(
         verdict, result.evidence(), Optional.of(new VerificationException(Kind.UNMET, verdict)));
   }
@@ -402,6 +412,7 @@ public final class Verification {
   private Result judged(
       String sentence,
       SplitEvidence given,
+      Ring then,
       EvidenceReport report,
       Optional<SubjectCheck> subject,
       boolean bare) {
@@ -416,7 +427,13 @@ public final class Verification {
       return new Result(
           lie, Optional.of(report), Optional.of(new VerificationException(Kind.ALTERED, lie)));
     }
-    List<String> unmet = demands.unmet(report, given.file(), bare);
+    List<String> unmet = new ArrayList<>(demands.unmet(report, given.file(), bare));
+    // A signing list names each key itself.
+    if (givenEvidence == null && !demands.nameKey()) {
+      EvidenceScope.keyDoubt(then, report.findings().request())
+          .ifPresent(
+              why -> unmet.add(why + ": name the key that you expect with --require key=NAME"));
+    }
     if (unmet.isEmpty()) {
       return new Result(
           sentence, Optional.of(report), Optional.empty(), claim == SubjectCheck.Verdict.CONFIRMED);

@@ -151,17 +151,36 @@ class VerificationScopeIT {
   }
 
   @Test
-  void aRawSignatureOfASigningInputStaysGoodWithACaveat() throws IOException {
+  void aRawSignatureOfASigningInputIsGoodOnlyIfThatIsAllowed() throws IOException {
     Path input = Files.writeString(folder.resolve("input"), "text");
     Prepared ssh = signing("sshsig", input).prepare();
     Octets value =
         sign(ToBeSigned.of("input", "document", ssh.toBeSigned().algorithm(), ssh.content()));
 
+    Files.write(input, ssh.content());
+    Path bare = Files.write(folder.resolve("bare"), value.toByteArray());
+
+    assertThat(verify(input, bare)).startsWith("NOT ACCEPTED").contains("--allow-signing-input");
+    assertThat(verify(input, bare, new Demands(List.of("key=main"), /* allowSigningInput= */ true)))
+        .startsWith("good")
+        .contains("names no file");
+  }
+
+  @Test
+  void aLargeFileWithAnOpenPgpTrailerIsASigningInputToo() throws IOException {
+    byte[] bytes = new byte[2 << 20];
+    bytes[bytes.length - 6] = 4;
+    bytes[bytes.length - 5] = (byte) 0xff;
+    bytes[bytes.length - 1] = 35;
+    Octets value =
+        sign(
+            ToBeSigned.of("large", "document", SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, bytes));
+
     assertThat(
             verify(
-                Files.write(input, ssh.content()),
+                Files.write(folder.resolve("large"), bytes),
                 Files.write(folder.resolve("bare"), value.toByteArray())))
-        .startsWith("good")
+        .startsWith("NOT ACCEPTED")
         .contains("names no file");
   }
 
@@ -246,6 +265,10 @@ class VerificationScopeIT {
   }
 
   private String verify(Path file, Path signature, String... demands) throws IOException {
+    return verify(file, signature, new Demands(List.of(demands)));
+  }
+
+  private String verify(Path file, Path signature, Demands demands) throws IOException {
     Verification.Result result =
         new Verification(
                 file.toString(),
@@ -254,7 +277,7 @@ class VerificationScopeIT {
                 Path.of(""),
                 folder.resolve("evidence"),
                 () -> TrustAnchor.of(MADE.pin()),
-                new Demands(List.of(demands)))
+                demands)
             .run();
     assertThat(result.failure().isEmpty()).isEqualTo(result.sentence().startsWith("good"));
     return result.sentence();

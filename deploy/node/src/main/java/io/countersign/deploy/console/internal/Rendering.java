@@ -41,7 +41,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -228,6 +227,9 @@ record Rendering(VerifiedRecords records, int maxBytes) {
       document.ifPresent(one -> EvidenceScope.requireOwnBytes(asked, subject(one)));
       Optional<String> doubt =
           EvidenceScope.doubt(asked, document.flatMap(one -> one.optionalBytes("content")));
+      if (doubt.isPresent()) {
+        return Reply.json(new Bad(false, "evidence:subject", doubt.get()));
+      }
       Optional<EvidenceSignature> released =
           posted.flag("withSignature")
               ? EvidenceSignature.of(
@@ -238,8 +240,8 @@ record Rendering(VerifiedRecords records, int maxBytes) {
               true,
               asked.digest(),
               asked.size(),
-              document.isPresent() && doubt.isEmpty(),
-              Stream.concat(EvidenceText.lines(report).stream(), doubt.stream()).toList(),
+              document.isPresent(),
+              EvidenceText.lines(report),
               EvidenceView.of(report),
               released.orElse(null)));
     } catch (EvidenceException e) {

@@ -57,7 +57,7 @@ public record ArchivedEvidence(String id, EvidenceFile evidence) {
         EvidenceFiles.checked(() -> JobFacts.unverified(file.signedRequest())).id().hex(), file);
   }
 
-  /** Checks the evidence. A failure is only a warning, because an auditor needs that file too. */
+  /** Checks the evidence. A failure gives no report, but an auditor needs that file too. */
   public Optional<EvidenceReport> check(Octets pin, Listener listener) {
     try {
       return Optional.of(EvidenceFiles.checked(() -> EvidenceCheck.report(evidence, pin)));

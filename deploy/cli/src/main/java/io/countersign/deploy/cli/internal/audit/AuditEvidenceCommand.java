@@ -37,9 +37,9 @@ import picocli.CommandLine.Parameters;
       "Extract the evidence of an old signature from an archive.",
       "Evidence shows who requested, approved and signed. The coordinator moves old"
           + " requests to archives beside its journal; this command needs no coordinator. To check the"
-          + " result, run 'countersign verify FILE FILE.sig --evidence EVIDENCE'.",
+          + " result, run 'countersign verify FILE FILE.sig --evidence EVIDENCE --require key=NAME'.",
       "Example: countersign audit evidence 9c41e0b2 /mnt/archive/coordinator",
-      "Exit codes: 0 written; 1 local error, or the archive has no such signature."
+      "Exit codes: 0 written; 1 local error, or the archive has no such signature; 6 written, but it does not verify."
     },
     mixinStandardHelpOptions = true)
 final class AuditEvidenceCommand implements Callable<Integer> {
@@ -97,12 +97,13 @@ final class AuditEvidenceCommand implements Callable<Integer> {
     target.writePrivately(Octets.of(extracted.evidence().octets()));
     Optional<EvidenceReport> report = extracted.check(pin, Console::say);
     report.map(EvidenceText::lines).orElse(List.of()).forEach(Console::say);
+    ExitCode exit = report.isPresent() ? ExitCode.DONE : ExitCode.INTEGRITY;
     if (target.isStandardOutput()) {
-      return ExitCode.DONE.code();
+      return exit.code();
     }
     if (options.json()) {
       Map<String, Object> result = new LinkedHashMap<>();
-      result.put("exit", ExitCode.DONE.code());
+      result.put("exit", exit.code());
       result.put("file", target.toString());
       result.put("good", report.isPresent());
       report.ifPresent(found -> result.put("evidence", EvidenceView.of(found)));
@@ -110,6 +111,6 @@ final class AuditEvidenceCommand implements Callable<Integer> {
     } else {
       Console.print(target.toString());
     }
-    return ExitCode.DONE.code();
+    return exit.code();
   }
 }

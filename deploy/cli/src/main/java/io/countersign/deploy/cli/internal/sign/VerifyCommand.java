@@ -40,12 +40,13 @@ import picocli.CommandLine.Parameters;
           + " signature (a JAR, an RPM, a Windows or UEFI binary, a JWS, OpenPGP clear text) can be given alone.",
       "With --evidence, the command also checks and shows who requested, approved and"
           + " signed. --ring then names the trusted ring: a local ring, the SHA-256 of its first"
-          + " configuration record, a connection file, or a file with that record.",
+          + " configuration record, a connection file, or a file with that record."
+          + " Unless the ring has only one key for files, name the key that you expect with --require key=NAME.",
       "Example: countersign verify release.jar release.jar.sig --public-key"
           + " release.jar.public.pem",
       "Exit codes: 0 valid; 1 local error; 6 the evidence was altered or is for something"
           + " else; 10 bad signature; 11 signed with another key; 12 incomplete evidence; 13"
-          + " something had expired or was revoked at signing time (an OpenPGP key: by now); 14 good, but a --require is not met."
+          + " something had expired or was revoked at signing time (an OpenPGP key: by now); 14 good, but a --require is missing or not met, or the approvers may have compared another file."
     },
     mixinStandardHelpOptions = true)
 public final class VerifyCommand implements Callable<Integer> {
@@ -99,6 +100,12 @@ public final class VerifyCommand implements Callable<Integer> {
           "With --evidence or --list: demand a key, format, requester, approver, in-person approver, rebuilder, least number of approvers, rebuilders or people who compared (compared=2), refusals=0, or a CI job's repository, tag, branch, commit or claim.NAME. Repeatable.")
   private List<String> demands = new ArrayList<>();
 
+  @Option(
+      names = "--allow-signing-input",
+      description =
+          "Accept a file that looks like the bytes that a format signs for another, although its request names no file. The approvers may have compared that other file.")
+  private boolean allowSigningInput;
+
   /** Returns the command as picocli makes it from {@code FILE SIGNATURE --public-key PEM}. */
   static VerifyCommand of(String file, Path signatureFile, Path publicKey) {
     VerifyCommand command = new VerifyCommand();
@@ -125,7 +132,7 @@ public final class VerifyCommand implements Callable<Integer> {
                 publicKey,
                 evidence,
                 () -> RingPin.of(options),
-                new Demands(demands))
+                new Demands(demands, allowSigningInput))
             .run();
     return report(
         // A method reference would load FailureHandler, and with it picocli.
@@ -143,7 +150,8 @@ public final class VerifyCommand implements Callable<Integer> {
     }
     ListedFiles files = ListedFiles.of(SigningList.read(named));
     return ListReport.verified(
-        new ListVerification(files, RingPin.of(options), new Demands(demands)).run(),
+        new ListVerification(files, RingPin.of(options), new Demands(demands, allowSigningInput))
+            .run(),
         options.json());
   }
 

@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal.evidence;
 
+import io.countersign.client.internal.formats.ForeignTrailer;
 import io.countersign.client.internal.formats.FormatVerifier;
 import io.countersign.client.internal.formats.Formats;
 import io.countersign.client.internal.rpm.RpmPackage;
@@ -7,6 +8,7 @@ import io.countersign.client.internal.sigstore.CosignFormat;
 import io.countersign.deploy.review.internal.SafeText;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.FileSubject;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
@@ -15,6 +17,8 @@ import io.countersign.protocol.offline.Subject;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,6 +28,9 @@ import java.util.Optional;
  * the file that the request names.
  */
 public final class EvidenceScope {
+  private static final String DOUBT =
+      "the request names no file, and yours looks like the bytes that a format signs for another: the approvers may have compared that one. Verify that file in its format";
+
   private EvidenceScope() {}
 
   /**
@@ -69,6 +76,26 @@ public final class EvidenceScope {
   }
 
   /**
+   * Returns why a verifier must say which key they expect. Each key has its own approvers, so trust
+   * in a ring is trust in a key only if it is the only one for files, and has no owners of its own.
+   *
+   * @param ring the configuration at the time of signing
+   */
+  public static Optional<String> keyDoubt(Ring ring, SigningRequest request) {
+    List<String> forFiles =
+        ring.keys().stream()
+            .filter(
+                key ->
+                    key.record().purposes().names().stream()
+                        .anyMatch(purpose -> RequestKind.of(purpose).signsFiles()))
+            .map(Ring.KeySet::name)
+            .toList();
+    return forFiles.equals(List.of(request.key())) && !ring.settings(request.key()).ownerConsent()
+        ? Optional.empty()
+        : Optional.of("it is by key " + request.key() + ", one of several of the ring");
+  }
+
+  /**
    * Returns a caveat if a request names no file, and its bytes may have been approved for another
    * file. An honest raw signature of such bytes has the same request.
    *
@@ -76,11 +103,23 @@ public final class EvidenceScope {
    */
   public static Optional<String> doubt(SigningRequest request, Optional<Octets> content) {
     return content
-        .filter(bytes -> request.subject() == null && RequestKind.of(request).signsFiles())
-        .filter(bytes -> mayStandForAnother(request, bytes.toByteArray()))
-        .map(
-            bytes ->
-                "the request names no file, and yours looks like the bytes that a format signs for another: the approvers may have compared that one. Verify that file in its format");
+        .filter(bytes -> namesNoFile(request) && mayStandForAnother(request, bytes.toByteArray()))
+        .map(bytes -> DOUBT);
+  }
+
+  /** Also judges a file that is too long to be kept, by its end: OpenPGP appends to any size. */
+  public static Optional<String> doubt(SigningRequest request, Optional<Octets> content, Path file)
+      throws IOException {
+    return content.isEmpty()
+            && namesNoFile(request)
+            && Files.isRegularFile(file)
+            && ForeignTrailer.ends(file)
+        ? Optional.of(DOUBT)
+        : doubt(request, content);
+  }
+
+  private static boolean namesNoFile(SigningRequest request) {
+    return request.subject() == null && RequestKind.of(request).signsFiles();
   }
 
   private static boolean mayStandForAnother(SigningRequest request, byte[] bytes) {
