@@ -28,7 +28,7 @@ verify=(cs verify --list signing.conf --ring "$people/ring.connection")
 says 0 'is whole' "${verify[@]}" --require tag=v1.0
 says 14 '3 of 5 signatures failed' "${verify[@]}" --require approvers=2
 must cs audit evidence signed/x86/app.tar.asc evidence/signing.conf.evidence -o one.evidence
-must cs verify dist/x86/app.tar signed/x86/app.tar.asc --evidence one.evidence
+must cs verify dist/x86/app.tar signed/x86/app.tar.asc --evidence one.evidence --require key=release
 
 mv signed first
 RUN=71 must "${sign[@]}" --wait "$limit"
@@ -66,7 +66,7 @@ echo 'from = dist, sign = [ { files = "*/vendor.tar", key = main } ]' >moved.con
 must cs sign --list moved.conf --wait "$limit"
 moved=$(cut -d' ' -f1 evidence/moved.conf.release)
 must cs request download "$moved" --evidence
-must cs verify dist/arm/vendor.tar signed/arm/vendor.tar.sig --evidence "$moved.evidence"
+must cs verify dist/arm/vendor.tar signed/arm/vendor.tar.sig --evidence "$moved.evidence" --require key=main
 for name in dist signed evidence; do mv $name/arm $name/riscv; done
 says 6 'approved under the path arm/vendor.tar' cs verify --list moved.conf
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A host without libcrypto, or one where JNA cannot load its own library, still signs. */
+/** A host without libcrypto, or one where JNA cannot load its own library, has only engines that must be named. */
 class FallbackIT {
   @Test
   void aMissingLibcryptoIsSkippedWithTheReason() throws Exception {
@@ -64,7 +64,7 @@ class FallbackIT {
   private static void assertFallsBack(List<String> lines) {
     assertThat(lines).contains("power 1024", "signer HeapIdentitySigner", "verified true");
     assertThat(lines).contains("session HeapAgreementKey true");
-    assertThat(lines).doesNotContain("best openssl");
+    assertThat(lines).doesNotContain("best openssl").contains("auto is refused");
   }
 
   private static List<String> run(String... options) throws IOException, InterruptedException {

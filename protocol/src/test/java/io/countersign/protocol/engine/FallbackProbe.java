@@ -10,6 +10,11 @@ final class FallbackProbe {
   public static void main(String[] arguments) {
     Engines.report().forEach(System.out::println);
     System.out.println("best " + Engines.best().name());
+    try {
+      System.out.println("auto " + Engines.named("auto").name());
+    } catch (IllegalStateException e) {
+      System.out.println("auto is refused");
+    }
     System.out.println(
         "power "
             + Engines.best()

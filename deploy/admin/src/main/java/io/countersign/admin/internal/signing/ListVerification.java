@@ -130,7 +130,7 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
 
   /** Returns true if a directory has good evidence of each signature, whatever is demanded. */
   private boolean isOfTheseFiles(Path folder) throws IOException {
-    ListVerification lenient = new ListVerification(files, ring, new Demands(List.of()));
+    ListVerification lenient = new ListVerification(files, ring, Demands.NONE);
     EvidenceRecords records = new EvidenceRecords(ring);
     try {
       ListEvidence stored = ListEvidence.open(files, folder);
