@@ -11,7 +11,10 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A host without libcrypto, or one where JNA cannot load its own library, has only engines that must be named. */
+/**
+ * A host without libcrypto, or one where JNA cannot load its own library, has only engines that
+ * must be named.
+ */
 class FallbackIT {
   @Test
   void aMissingLibcryptoIsSkippedWithTheReason() throws Exception {

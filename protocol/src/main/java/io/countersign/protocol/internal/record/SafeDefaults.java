@@ -28,18 +28,15 @@ public final class SafeDefaults {
    */
   public static final int SPARE = 2;
 
-  /** The issuers of github.com, GHE.com and GitHub Enterprise Server. */
-  private static final String GITHUB =
-      "https://(token\\.actions\\.(githubusercontent|[^/]+\\.ghe)\\.com|[^/]+/_services/token)(/.*)?";
-
   private SafeDefaults() {}
 
   /**
    * Returns true if the client itself fetches this issuer's tokens, and so can have them name its
-   * key.
+   * key: on github.com, GHE.com and GitHub Enterprise Server.
    */
   public static boolean canBindKey(String issuer) {
-    return issuer.matches(GITHUB);
+    return issuer.matches(
+        "https://(token\\.actions\\.(githubusercontent|[^/]+\\.ghe)\\.com|[^/]+/_services/token)(/.*)?");
   }
 
   /** Returns the requesters whose tokens could be bound to a job's key, and are not. */

@@ -216,8 +216,7 @@ public final class ListSigning {
   }
 
   private ListVerification verification() {
-    return new ListVerification(
-        files, TrustAnchor.of(session.ring().genesis()), Demands.NONE);
+    return new ListVerification(files, TrustAnchor.of(session.ring().genesis()), Demands.NONE);
   }
 
   private ReleaseRequests.Part part(
