@@ -13,6 +13,7 @@ import io.countersign.admin.internal.incidents.audit.ArchivedEvidence;
 import io.countersign.admin.internal.session.OidcSession;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.admin.internal.signing.Demands;
+import io.countersign.admin.internal.signing.KnownOpenPgpKeys;
 import io.countersign.admin.internal.signing.ListSigning;
 import io.countersign.admin.internal.signing.ListVerification;
 import io.countersign.admin.internal.signing.ListedFiles;
@@ -28,9 +29,17 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.PreparedRequest;
 import io.countersign.client.internal.ReleaseRequests;
 import io.countersign.client.internal.Reply;
+import io.countersign.client.internal.SigningKey;
 import io.countersign.client.internal.formats.FormatSigner;
+import io.countersign.client.internal.openpgp.CertificateEdits;
+import io.countersign.client.internal.openpgp.KeyCertificates;
+import io.countersign.client.internal.openpgp.KeyCertification;
+import io.countersign.client.internal.openpgp.OpenPgpCertificate;
 import io.countersign.coordinator.internal.request.SubjectMark;
+import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.internal.record.TrustAnchor;
+import io.countersign.protocol.thresholdrsa.FirstSignature;
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.io.IOException;
 import java.math.BigInteger;
@@ -38,6 +47,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
+import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.text.Normalizer;
 import java.time.Duration;
@@ -534,6 +544,35 @@ class ListSigningIT {
                     name,
                     ring.access.key("main").publicKey())
                 .build(new JcaContentSignerBuilder("Ed25519").build(issuer)));
+  }
+
+  @Test
+  void aReleaseIsNotWholeOnceARequesterKnowsItsKeyAsRevoked() throws Exception {
+    sign(list(RULES));
+    SignatureAlgorithm rsa = SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256;
+    SigningKey key = ring.access.key("main");
+    KeyCertification certification = new KeyCertification(key, rsa, "Releases");
+    OpenPgpCertificate valid =
+        OpenPgpCertificate.readAll(certification.attach(signature(certification.toBeSigned())))
+            .get(0);
+    Path client = Files.createDirectories(folder.resolve("home/rings/local/client"));
+    Path conf = client.resolve("client.conf");
+    KeyCertificates.keep(conf, key.publicKey(), Octets.of(valid.encoded()));
+    KnownOpenPgpKeys known = new KnownOpenPgpKeys(folder.resolve("home"));
+    assertThat(known.applyTo(verify(list(RULES))).failure()).isEmpty();
+
+    CertificateEdits edits = new CertificateEdits(valid, rsa, Instant.now().plusSeconds(5));
+    var revocation = edits.revoke(valid.primary(), CertificateEdits.Cause.RETIRED);
+    OpenPgpCertificate revoked =
+        edits.apply(revocation, List.of(signature(revocation.get(0).toBeSigned())));
+    KeyCertificates.keep(conf, key.publicKey(), Octets.of(revoked.encoded()));
+    assertFails(known.applyTo(verify(list(RULES))), Kind.EXPIRED, "was revoked");
+  }
+
+  private static Octets signature(ToBeSigned bytes) {
+    return new FirstSignature(ring.made.dealing("main"), Engines.best(), new SecureRandom())
+        .sign(bytes.algorithm(), bytes.content().orElseThrow().toByteArray())
+        .octets();
   }
 
   @Test
