@@ -245,6 +245,7 @@ class WholeReleaseIT {
     String list = new String(release.read(FIRST), UTF_8);
     release.writeList(FIRST, list.replaceFirst(", timestamp-url = \"[^\"]*\"", ""));
     assertThat(verdict(FIRST)).contains("app.jar has a time stamp");
+    assertThat(verdict(SECOND)).contains("app.jar has a time stamp");
     release.writeList(
         FIRST, list.replace("pem = true", "pem = true, timestamp-url = \"http://a\""));
     assertThat(verdict(FIRST)).contains("app.tar.p7s has no time stamp");

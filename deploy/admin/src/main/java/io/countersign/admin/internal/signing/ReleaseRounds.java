@@ -44,8 +44,12 @@ record ReleaseRounds(List<ListedFiles> verified, List<String> failures) {
         } else if (ids(round).stream().noneMatch(ids::contains)) {
           failures.add(list.about("it was signed for another release"));
         } else {
-          ids.addAll(ids(round));
-          verified.add(files);
+          List<String> stamps = Wholeness.timeStamps(files);
+          failures.addAll(stamps);
+          if (stamps.isEmpty()) {
+            ids.addAll(ids(round));
+            verified.add(files);
+          }
         }
       } catch (AdminException e) {
         failures.add(Causes.of(e));
