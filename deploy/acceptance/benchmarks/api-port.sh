@@ -37,8 +37,8 @@ timed() {
 measure() {
   timed "signature-$1" signature
   timed "pause-$1" says 0 '^stopped: ' at cy pause --requester "$requester"
-  must at ada resume --requester "$requester"
-  says 0 '^resumed: ' at bo resume --requester "$requester"
+  must at ada resume --requester "$requester" --yes
+  says 0 '^resumed: ' at bo resume --requester "$requester" --yes
 }
 # flooded ADDRESSES
 flooded() {

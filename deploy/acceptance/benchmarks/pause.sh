@@ -24,8 +24,8 @@ timed_pause() {
   awk "BEGIN { print $EPOCHREALTIME - $began }" >>"$1.series"
 }
 resume() {
-  says 0 '^still paused: ' at ada resume --requester "$requester"
-  says 0 '^resumed: ' at bo resume --requester "$requester"
+  says 0 '^still paused: ' at ada resume --requester "$requester" --yes
+  says 0 '^resumed: ' at bo resume --requester "$requester" --yes
 }
 released() { entries coordinator | grep -c '"kind":"signature-released"' || true; }
 has_released() { (($(released) >= $1)); }

@@ -159,7 +159,7 @@ try {
   await approved('admin', 'add-agent', 'uma.enrol', 'yuri.enrol', '--device', 'all', '--accept-enrolments', '--yes');
   await approved('admin', 'add-role', 'desk', '--holders', 'ada,cy,uma');
   await run('card', 'share-role', 'desk', ...at('cy'));
-  await run('card', 'delegate', 'eve', '--to', 'uma', '--until', '1d', ...at('eve'));
+  await run('card', 'delegate', 'eve', '--to', 'uma', '--until', '1d', '--yes', ...at('eve'));
   const local = start('console', ...on(yuri.node));
   await refusesReplay(yuri);
   await refusesOtherSite(browser, uma.url);

@@ -42,7 +42,7 @@ begin
 eventually has_lines 4
 kill_table
 eventually is_gone
-must cs ring ceremony abort --reason rain
+must cs ring ceremony abort --reason rain --yes
 none "keys are left" find "$rings" -name '*.pem' -o -name '*.p12' -o -name '*.pin' -o -name secrets
 says 5 rain cs ring ceremony verify "$COUNTERSIGN_HOME"/ceremonies/*/transcript
 rm -r "$COUNTERSIGN_HOME/ceremonies"

@@ -103,7 +103,7 @@ sed -i '$d' "${validators[0]}"
 eventually grep -q 'certificates of key' "$work/logs/front.log"
 lacks "$work/logs/front.log" 'whoever takes'
 must curl -fs --cacert "$acme_tls" "${directory%/*}/health"
-says 0 '^revoked ' cs ca acme deactivate "$web_binding" --with-accounts --revoke superseded
+says 0 '^revoked ' cs ca acme deactivate "$web_binding" --with-accounts --revoke superseded --yes
 says 0 ' revoked .*example.test' cs ca list --key acme --account "$web_binding"
 soon 2 'certificate revoked' crl_check first.pem
 

@@ -30,7 +30,7 @@ says 3 'needs 2 of its custodians' cs backup restore usb/* "${cards[@]}"
 absent "$nodes/amber"
 
 with_cards north west
-says 0 'restored amber, basalt' cs backup restore usb/* "${cards[@]}" --wait "$limit"
+says 0 'restored amber, basalt' cs backup restore usb/* "${cards[@]}" --wait "$limit" --yes
 has said 'key main is in epoch'
 signs
 says 0 '"node-rollback-accepted".*restored from backup' entries amber

@@ -41,7 +41,7 @@ must cs ring ceremony verify "$kept/transcript"
 mkdir -p "$ceremony/seats"
 head -n 1 "$kept/transcript" | tr -d '\n' >"$ceremony/plan"
 head -n -2 "$kept/transcript" >"$ceremony/transcript"
-must cs ring ceremony abort
+must cs ring ceremony abort --yes
 absent "$ceremony"
 
 signs_as_openssl own own.key add

@@ -50,7 +50,7 @@ must cs card new held --held-at bots "${held[@]}"
 must cs member add held.enrol --device amber --key main --accept-enrolments
 must cs card allow-copy held --to vault
 eventually cs card copy --to vault "${held[@]}"
-says 0 'destroyed at bots, vault' cs card destroy held
+says 0 'destroyed at bots, vault' cs card destroy held --yes
 
 for name in bot held bots vault pulse-1; do must cs member revoke $name --yes; done
 soon 1 'revokes this node.*remove its directory' cs doctor

@@ -26,21 +26,22 @@ for name in ada alan; do
 done
 must cmp ada.sheet alan.sheet
 
-must terminal ada approve "$id" --non-interactive
+says 3 'add --yes' terminal ada approve "$id" --non-interactive
+must terminal ada approve "$id" --non-interactive --yes
 says 0 'waits for alan$' terminal anna refuse "$id" --reason 'I know the bearer'
 says 0 'waits for ada, alan$' terminal ada withdraw "$id"
-says 3 approval:refused terminal anna approve "$id"
+says 3 approval:refused terminal anna approve "$id" --yes
 says 2 'no request' terminal ada approve "${id//[0-7]/8}"
 echo 00000000 >wrong.pin
 says 1 '' terminal ada approve "$id" --pin-file wrong.pin
-says 3 '' terminal ada approve "$id" --card alan/alan.p12 --agent nobody
+says 3 '' terminal ada approve "$id" --card alan/alan.p12 --agent nobody --yes
 
-must terminal ada approve "$id"
+must terminal ada approve "$id" --yes
 "$countersign" watch "$id" --wait 600 >watched 2>watch.log &
 watching=$!
 restart_nodes coordinator
 soon 0 '^you  *approved' terminal ada inbox "$id"
-must json '.decision == "approved"' terminal alan approve "$id"
+must json '.decision == "approved"' terminal alan approve "$id" --yes
 wait $watching || fail "watch: $(cat watch.log)"
 has watched "^$id signed$"
 must cs sign charter.pdf

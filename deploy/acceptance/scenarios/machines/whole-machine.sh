@@ -25,7 +25,7 @@ words=$(sed -n 's/.*its words: //p' said)
 says 3 'other words' at north backup release restore.request --words "babab $words"
 says 3 'not a custodian' at spare backup release restore.request --words "$words"
 for name in north east; do says 0 $name.piece at $name backup release restore.request --words "$words"; done
-says 4 'backup restore confirm' cs backup restore usb/* --fingerprint "$pin" --piece north.piece --piece east.piece
+says 4 'backup restore confirm' cs backup restore usb/* --fingerprint "$pin" --piece north.piece --piece east.piece --yes
 must cs up --one-process --wait 600
 says '[345]' '' cs sign "$(document)" --wait 5
 says 0 'is active: restored' cs backup restore confirm --no-refresh --wait "$limit"

@@ -11,8 +11,8 @@ cs member token certificates >coordinators.pem
 requester=(--cacert coordinators.pem --cert-type P12 --cert "$nodes/../client/keys/tls.p12" --pass "$(cat "$nodes/../client/keys/tls.passphrase")")
 says 0 '^countersign_pause_timestamp_seconds{person="cy",reason="CI was stolen"' metrics "${requester[@]}"
 says 1 'no pause of its own' at ada resume --key main
-says 0 '^still paused: the ring; agreed by ada' at ada resume --all
-must json '.state == "resumed"' at bo resume --all
+says 0 '^still paused: the ring; agreed by ada' at ada resume --all --yes
+must json '.state == "resumed"' at bo resume --all --yes
 soon 0 'ada, bo ended a pause of the ring' cat posts
 has posts 'cy paused the ring'
 
@@ -29,6 +29,6 @@ must cs pause --device basalt --reason 'the coordinator lies'
 file=$(document)
 approve "$(ask sign "$file")" ada bo
 soon '[45]' 'paused device .*the coordinator lies' cs sign "$file" --wait 3
-for device in amber basalt; do says 0 "^resumed: device $device" cs resume --device $device; done
+for device in amber basalt; do says 0 "^resumed: device $device" cs resume --device $device --yes; done
 finished sign "$file"
 soon 0 node-resumed-locally entries amber

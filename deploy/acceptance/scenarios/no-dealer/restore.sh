@@ -5,7 +5,7 @@ with_cards ada cy
 must cs backup verify usb/* "${cards[@]}"
 stop_nodes amber basalt
 rm -r "${nodes:?}"/{amber,basalt}
-says '[45]' '' cs backup restore usb/* "${cards[@]}" --wait 0
+says '[45]' '' cs backup restore usb/* "${cards[@]}" --wait 0 --yes
 await_up amber basalt
 finished backup restore confirm
 must json 'all(.state == "stale")' cs backup list

@@ -93,7 +93,7 @@ cp certificates/swa.pem "$work"
 # What a crash may have left at a party is cleared away, and the party stays.
 mkdir -p "$work/machines/amber/rings/.team.ceremony/seats/amber"
 cp 3.plan "$work/machines/amber/rings/.team.ceremony/plan"
-must on amber ceremony abort
+must on amber ceremony abort --yes
 absent "$work/machines/amber/rings/.team.ceremony"
 must test -f "$nodes/amber/node.conf"
 await_up amber basalt cobalt

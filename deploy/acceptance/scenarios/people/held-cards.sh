@@ -56,8 +56,8 @@ await_held_keys vault-1
 uses 1 '1 try left' wrong
 uses 1 locked wrong
 uses 2 'card unlock' new
-says 4 'next approver' at ada card unlock eve
-says 2 'at vault-1.*usable' at cy card unlock eve
+says 4 'next approver' at ada card unlock eve --yes
+says 2 'at vault-1.*usable' at cy card unlock eve --yes
 uses 0 '' new
 
 # A change of PIN that was used ends the old PIN, and a mistyped old PIN does not ruin the card.

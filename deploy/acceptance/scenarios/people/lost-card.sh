@@ -16,7 +16,7 @@ locks_follow
 
 # Eve's file may be stolen. Her key is destroyed without her card, also at a node that is down.
 end_nodes vault-1
-for node in vault-1 vault-2; do says 2 "destroyed at $node" on $node card destroy eve; done
+for node in vault-1 vault-2; do says 2 "destroyed at $node" on $node card destroy eve --yes; done
 boot vault-1
 await_held_keys vault-1
 says 1 'vault-1: .*destroyed.*vault-2: .*destroyed' at eve card enrol --force

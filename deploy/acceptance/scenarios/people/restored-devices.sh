@@ -22,7 +22,7 @@ has said 'backup restore FILE.*custodians of the backup of basalt'
 with_cards dee fay
 tickets=()
 for device in amber basalt; do
-  says 4 'backup restore confirm' on $device restore usb/"$device"-*.backup "${cards[@]}" --welcome ring.welcome --fingerprint "$pin"
+  says 4 'backup restore confirm' on $device restore usb/"$device"-*.backup "${cards[@]}" --welcome ring.welcome --fingerprint "$pin" --yes
   tickets+=("$(grep -oE "$device:[0-9a-z-]+:[0-9a-z-]+" said | tail -n 1)")
 done
 boot amber basalt

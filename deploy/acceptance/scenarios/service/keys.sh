@@ -30,6 +30,6 @@ jose jwe dec -i changed.jwe -k "$work/exported.jwk" | cmp - invoice
 jose jwk gen -i '{"kty": "oct", "bytes": 32}' -o supplied.jwk
 cs service key import-key >import.jwk
 jose jwe enc -I supplied.jwk -k import.jwk -c -o supplied.jwe
-must cs service key import invoices supplied.jwe
+must cs service key import invoices supplied.jwe --yes
 encrypts local:demo imported.jwe
 jose jwe dec -i imported.jwe -k supplied.jwk | cmp - invoice

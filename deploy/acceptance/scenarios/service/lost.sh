@@ -33,7 +33,7 @@ must cs backup $node --custodians "$people/north.enrol,$people/south.enrol" --ne
 jose jwk gen -i '{"kty": "oct", "bytes": 32}' -o supplied.jwk
 cs service key import-key --node $node >import.jwk
 jose jwe enc -I supplied.jwk -k import.jwk -c -o supplied.jwe
-must cs service key import invoices supplied.jwe --node $node
+must cs service key import invoices supplied.jwe --node $node --yes
 encrypts local:demo imported.jwe
 soon 0 "run 'countersign backup $node'" cs service status --node $node
 says 0 'partly-stale: it lacks invoices:3-' cs backup list
@@ -46,7 +46,7 @@ says 0 'nothing to move' cs service archive-log archive --config "$nodes/$node/n
 
 lose $node
 with_cards north south
-must cs restore usb/* "${cards[@]}"
+must cs restore usb/* "${cards[@]}" --yes
 gets_a_process
 unseals
 says 0 "$(header fourth.jwe kid)" cs service key rotate invoices --node $node --format json
@@ -62,7 +62,7 @@ call local:demo decrypt billing archive invoice imported.jwe 422
 shows '.code == "key-missing"'
 says 0 '^invoices  *4  *current' cs service key list --node $node
 says 0 'lacks 1 key that data has named' cs service status --node $node
-must cs backup restore usb/* --store-only "$(grep -o "store-only [^']*" said | cut -d' ' -f2)" "${cards[@]}"
+must cs backup restore usb/* --store-only "$(grep -o "store-only [^']*" said | cut -d' ' -f2)" "${cards[@]}" --yes
 
 # The root key rotates. That unsealing merges the backup. The store that is rescued below is still under the retired one.
 must cs service key rotate-root --domain shared --yes
@@ -92,7 +92,7 @@ stop_nodes $node
 
 # The backup of a replaced and revoked service still gives its store, and the next service the imported key.
 says 3 'backup restore --store-only' cs backup restore usb/* "${cards[@]}"
-must cs backup restore usb/* --store-only rescued "${cards[@]}"
+must cs backup restore usb/* --store-only rescued "${cards[@]}" --yes
 node=crypto-4
 must cs node add $node --local --role service --domain shared --key main --yes
 eventually health '.policy > 0'

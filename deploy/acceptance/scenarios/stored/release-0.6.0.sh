@@ -7,7 +7,7 @@ sed -i "s|/var/tmp/countersign-samples|$PWD|" "$nodes"/{basalt,dock}/token.json 
 must cs up --wait 600
 
 soon '[0-9]*' 'the site is closed' cs status
-says 0 '^resumed: device amber' cs resume --device amber
+says 0 '^resumed: device amber' cs resume --device amber --yes
 says 3 'cy paused .*CI was stolen' cs sign "$(document)" --key held
 # Ada has agreed to this, and has approved the list 'waiting'.
 must json '.state == "resumed"' at bo resume --key held --yes

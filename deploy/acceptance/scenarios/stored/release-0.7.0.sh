@@ -6,7 +6,7 @@ sed -i "s|/var/tmp/countersign-samples|$PWD|" "$nodes/../backup-renewal.json"
 must cs up --one-process --wait 600
 
 soon '[0-9]*' 'the site is closed' cs status
-says 0 '^resumed: device amber' cs resume --device amber
+says 0 '^resumed: device amber' cs resume --device amber --yes
 says 3 'cy paused .*CI was stolen' cs sign "$(document)" --key minisign --as minisign
 # Bo has approved the list.
 must at cy approve "$(cat waiting.id)" --document large --yes

@@ -36,5 +36,5 @@ says 0 'CRL 1, entries: 1' cs ca crl --key ca --fetch
 says 0 'before the takeover' at ada status
 says 0 uncollected cs request list --state signed
 must cs request cancel "$withdrawn"
-for name in ada bo; do must at $name resume --key ca; done
+for name in ada bo; do must at $name resume --key ca --yes; done
 start_nodes "$killed"

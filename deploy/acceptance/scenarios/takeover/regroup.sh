@@ -10,7 +10,7 @@ start_nodes second third
 soon '[1-9]' 'node regroup' cs status
 
 says 1 'no coordinator of the ring' cs node regroup second --from amber
-for name in second coordinator; do says 0 'Lost: open requests' cs node regroup $name --from coordinator; done
+for name in second coordinator; do says 0 'Lost: open requests' cs node regroup $name --from coordinator --yes; done
 eventually can_fail_over "${coordinators[@]}"
 await_up amber basalt cobalt
 says '[23]' 'request has ended\|request:ended' at bo approve "$id" --yes

@@ -294,7 +294,7 @@ class Release030SamplesIT {
 
     assertThat(acme("set", id, "--label", "Shop", "--permit", "dns:localhost")).isZero();
     assertThat(acme("set", id, "--permit", "localhost")).isOne();
-    assertThat(acme("deactivate", id, "--format", "json")).isZero();
+    assertThat(acme("deactivate", id, "--yes", "--format", "json")).isZero();
     assertThat(acme("list", "shop")).isZero();
     assertThat(acme("list", "--format", "json")).isZero();
     assertThat(StoredAcme.ownersUnder(servers, "acme", "shop", samples.clock()))

@@ -97,7 +97,7 @@ final class Restores {
         device,
         "--custodians=" + custodians.get(0).name() + "," + custodians.get(1).name(),
         "--output=" + folder);
-    List<String> restore = new ArrayList<>(List.of("restore"));
+    List<String> restore = new ArrayList<>(List.of("restore", "--yes"));
     try (Stream<Path> files = Files.list(folder)) {
       restore.add(files.max(Path::compareTo).orElseThrow().toString());
     }

@@ -2,6 +2,7 @@ package io.countersign.admin.internal.hosts;
 
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
+import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.coordinator.internal.replication.FormerDatabase;
 import io.countersign.coordinator.internal.replication.MemberFolder;
 import io.countersign.coordinator.internal.replication.RegroupOrder;
@@ -25,11 +26,12 @@ import java.util.Optional;
 public record Regrouping(RingHome here, String name) {
 
   /**
-   * Stores the order, and restarts the coordinator if a supervisor or systemd runs it.
+   * Has the listener confirm what is lost, stores the order, and restarts the coordinator if a
+   * supervisor or systemd runs it.
    *
    * @param source the coordinator that founds the group
    * @param fresh true to start with an empty journal, and not with the source's
-   * @return the lines that say what happens and what is lost
+   * @return the lines that say what happens next
    */
   public List<String> order(String source, boolean fresh) throws IOException {
     RingHome.requireOwn(here.home());
@@ -75,6 +77,9 @@ public record Regrouping(RingHome here, String name) {
               .formatted(Name.printable(source), String.join(", ", coordinators)));
     }
     boolean copiesDatabase = database.isPresent() && !fresh;
+    if (!copiesDatabase && !here.listener().confirm(List.of(losses(source, fresh)))) {
+      throw new AdminException(Reason.LOCAL, RingUpdater.NOT_CONFIRMED);
+    }
     // The order comes first: with neither it nor the database, the coordinator would start empty.
     folder.save(
         copiesDatabase
@@ -96,12 +101,15 @@ public record Regrouping(RingHome here, String name) {
                 coordinators.size() / 2 + 1,
                 coordinators.size(),
                 source),
-        fresh
-            ? "Lost: all requests, grants, uncollected signatures, access tokens, delegations and the history. The devices give back records, pauses and certificates, and 'countersign status' leads to a CA's revocations."
-            : "Lost: open requests, grants and access tokens, and whatever %s's journal lacks. The devices give back records, pauses and certificates, and 'countersign status' leads to a CA's revocations."
-                .formatted(source),
         "No share is touched. The present journal is kept in "
             + coordinator.journal().resolve(MemberFolder.SET_ASIDE));
+  }
+
+  private static String losses(String source, boolean fresh) {
+    return fresh
+        ? "Lost: all requests, grants, uncollected signatures, access tokens, delegations and the history. The devices give back records, pauses and certificates, and 'countersign status' leads to a CA's revocations."
+        : "Lost: open requests, grants and access tokens, and whatever %s's journal lacks. The devices give back records, pauses and certificates, and 'countersign status' leads to a CA's revocations."
+            .formatted(source);
   }
 
   /** Restarts the coordinator, and returns false if the operator has to do that. */

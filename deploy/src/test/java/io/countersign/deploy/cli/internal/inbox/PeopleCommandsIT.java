@@ -87,9 +87,9 @@ class PeopleCommandsIT {
     assertThat(as("ada", "inbox")).isZero();
     assertThat(as("ada", "inbox", id, "--output", read.toString())).isZero();
     assertThat(read).hasContent("A charter party.");
-    assertThat(as("ada", "approve", id)).isZero();
-    assertThat(as("ada", "approve", id)).isZero();
-    assertThat(as("alan", "approve", id, "--document", read.toString())).isZero();
+    assertThat(as("ada", "approve", "--yes", id)).isZero();
+    assertThat(as("ada", "approve", "--yes", id)).isZero();
+    assertThat(as("alan", "approve", "--yes", id, "--document", read.toString())).isZero();
     assertThat(as("anna", "refuse", id, "--reason", "wrong draft")).isZero();
     assertThat(view(id).people().approved()).containsExactly("ada", "alan");
 
@@ -98,17 +98,17 @@ class PeopleCommandsIT {
     assertThat(view(id).people().approved()).containsExactly("alan");
     assertThat(view(id).people().declined())
         .containsExactly(new RequestView.DeclinedView("anna", "amber", true, "wrong draft"));
-    assertThat(as("anna", "approve", id)).isEqualTo(3);
+    assertThat(as("anna", "approve", "--yes", id)).isEqualTo(3);
     assertThat(as("ada", "withdraw", id)).isEqualTo(3);
   }
 
   @Test
   void approvesAgainRightAfterWithdrawing() throws Exception {
     String id = submit("A second thought.");
-    assertThat(as("ada", "approve", id)).isZero();
+    assertThat(as("ada", "approve", "--yes", id)).isZero();
 
     assertThat(as("ada", "withdraw", id)).isZero();
-    assertThat(as("ada", "approve", id)).isZero();
+    assertThat(as("ada", "approve", "--yes", id)).isZero();
 
     assertThat(view(id).people().approved()).containsExactly("ada");
   }
@@ -118,7 +118,7 @@ class PeopleCommandsIT {
     String id = submit("Pay one.");
     Path other = Files.writeString(folder.resolve("other"), "Pay two.");
 
-    assertThat(as("ada", "approve", id, "--document", other.toString())).isEqualTo(6);
+    assertThat(as("ada", "approve", "--yes", id, "--document", other.toString())).isEqualTo(6);
     assertThat(view(id).people().approved()).isEmpty();
   }
 
@@ -128,9 +128,9 @@ class PeopleCommandsIT {
     String id = submit(large);
     Path own = Files.write(folder.resolve("image"), large);
 
-    assertThat(as("ada", "approve", id)).isEqualTo(1);
+    assertThat(as("ada", "approve", "--yes", id)).isEqualTo(1);
     assertThat(as("ada", "inbox", id, "--output", folder.resolve("x").toString())).isEqualTo(2);
-    assertThat(as("ada", "approve", id, "--document", own.toString())).isZero();
+    assertThat(as("ada", "approve", "--yes", id, "--document", own.toString())).isZero();
     assertThat(view(id).people().approved()).containsExactly("ada");
   }
 
@@ -140,10 +140,11 @@ class PeopleCommandsIT {
     String id = submit(Document.ofDigest(SignatureAlgorithm.RSASSA_PKCS1_V1_5_SHA256, digest));
     String enclosed = submit(new byte[] {1});
 
-    assertThat(as("ada", "approve", enclosed, "--digest", digest.hex())).isEqualTo(1);
-    assertThat(as("ada", "approve", id, "--digest", digest.hex().substring(0, 32))).isEqualTo(6);
+    assertThat(as("ada", "approve", "--yes", enclosed, "--digest", digest.hex())).isEqualTo(1);
+    assertThat(as("ada", "approve", "--yes", id, "--digest", digest.hex().substring(0, 32)))
+        .isEqualTo(6);
     assertThat(view(id).people().approved()).isEmpty();
-    assertThat(as("ada", "approve", id, "--digest", digest.hex().toUpperCase(Locale.ROOT)))
+    assertThat(as("ada", "approve", "--yes", id, "--digest", digest.hex().toUpperCase(Locale.ROOT)))
         .isZero();
     assertThat(view(id).people().approved()).containsExactly("ada");
   }
@@ -156,8 +157,8 @@ class PeopleCommandsIT {
         pin, java.nio.file.attribute.PosixFilePermissions.fromString("rw-------"));
 
     assertThat(run("approve", id)).as("no card").isEqualTo(1);
-    assertThat(as("ada", "approve", id, "--pin-file", pin.toString())).isEqualTo(1);
-    assertThat(as("ada", "approve", id, "--agent", "nobody")).isEqualTo(3);
+    assertThat(as("ada", "approve", "--yes", id, "--pin-file", pin.toString())).isEqualTo(1);
+    assertThat(as("ada", "approve", "--yes", id, "--agent", "nobody")).isEqualTo(3);
     assertThat(run("inbox", "--non-interactive", "--card", card("ada"))).as("no PIN").isEqualTo(1);
     assertThat(view(id).people().approved()).isEmpty();
   }
@@ -169,15 +170,15 @@ class PeopleCommandsIT {
     String prefix = id.substring(0, 16);
 
     assertThat(as("ada", "inbox", prefix)).isZero();
-    assertThat(as("ada", "approve", prefix.toUpperCase(Locale.ROOT))).isZero();
-    assertThat(as("alan", "approve", prefix)).isZero();
+    assertThat(as("ada", "approve", "--yes", prefix.toUpperCase(Locale.ROOT))).isZero();
+    assertThat(as("alan", "approve", "--yes", prefix)).isZero();
     assertThat(as("alan", "withdraw", prefix)).isZero();
     assertThat(as("anna", "refuse", prefix, "--reason", "no")).isZero();
     assertThat(view(id).people().approved()).containsExactly("ada");
     assertThat(run("watch", prefix, "--wait", "1s")).isEqualTo(4);
-    assertThat(as("ada", "approve", "../status")).isEqualTo(1);
-    assertThat(as("ada", "approve", "0".repeat(16))).isEqualTo(2);
-    assertThat(as("ada", "approve", "0".repeat(64))).isEqualTo(2);
+    assertThat(as("ada", "approve", "--yes", "../status")).isEqualTo(1);
+    assertThat(as("ada", "approve", "--yes", "0".repeat(16))).isEqualTo(2);
+    assertThat(as("ada", "approve", "--yes", "0".repeat(64))).isEqualTo(2);
     assertThat(as("ada", "refuse", id, "--reason", "a\u001b[2J")).isEqualTo(1);
   }
 
@@ -198,7 +199,7 @@ class PeopleCommandsIT {
   @Tag("slow")
   void findsEveryDecisionAgainAfterTheCoordinatorDied() throws Exception {
     String id = submit("A will.");
-    assertThat(as("ada", "approve", id)).isZero();
+    assertThat(as("ada", "approve", "--yes", id)).isZero();
     assertThat(as("anna", "refuse", id, "--reason", "wrong heir")).isZero();
 
     end();

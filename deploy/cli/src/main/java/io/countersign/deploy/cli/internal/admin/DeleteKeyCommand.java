@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Delete a key and destroy its shares.",
       "This cannot be undone. Existing signatures can still be verified. At a terminal,"
-          + " the command asks for confirmation.",
+          + " the command asks for confirmation. If machines alone can approve the change, a script needs --yes.",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)
@@ -30,6 +30,13 @@ final class DeleteKeyCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    return admin.run(options, updater -> KeyDeletion.apply(updater, name));
+    return admin.run(
+        options,
+        updater -> {
+          if (!KeyDeletion.needsPerson(updater.ring())) {
+            admin.confirmation().insist();
+          }
+          return KeyDeletion.apply(updater, name);
+        });
   }
 }

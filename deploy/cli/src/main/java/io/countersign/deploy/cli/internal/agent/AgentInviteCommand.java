@@ -77,7 +77,7 @@ final class AgentInviteCommand implements Callable<Integer> {
             new RingHome(
                 options.home(),
                 options.ring(),
-                change.confirmation().listener(options.isNonInteractive())));
+                change.confirmation().advisory(options.isNonInteractive())));
     ConsoleChoice choice = ConsoleChoice.of(nodes, name, device, node);
     String host = choice.node();
     if (choice.isNew()) {

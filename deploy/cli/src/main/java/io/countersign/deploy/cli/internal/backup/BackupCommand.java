@@ -127,7 +127,7 @@ public final class BackupCommand implements Callable<Integer> {
     BufferedReader answers = WordsPrompt.answers(options.isNonInteractive());
     BackupPlan.WordsCheck check =
         accept ? BackupPlan.WordsCheck.NONE : (maker, read) -> words.require(maker, read, answers);
-    Listener listener = change.confirmation().listener(options.isNonInteractive());
+    Listener listener = change.confirmation().advisory(options.isNonInteractive());
     return options.report(
         Backups.take(
                 change.folder(options),

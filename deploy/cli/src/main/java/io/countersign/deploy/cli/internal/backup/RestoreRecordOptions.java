@@ -39,6 +39,7 @@ final class RestoreRecordOptions {
     return RestoreRecord.next(tickets, !noRefresh);
   }
 
+  /** Returns the listener of the restore itself, which no approver decides. */
   Listener listener(RingOptions options) {
     return unattended ? Console::say : change.confirmation().listener(options.isNonInteractive());
   }
@@ -50,7 +51,7 @@ final class RestoreRecordOptions {
         RestoreRecord.sign(
             proposer.map(Proposer::folder).orElseGet(options::existing),
             change.settings().by(proposer),
-            listener(options),
+            unattended ? Console::say : change.confirmation().advisory(options.isNonInteractive()),
             tickets,
             !noRefresh));
   }

@@ -10,6 +10,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.time.Duration;
@@ -193,6 +194,8 @@ public final class AcmeCommands {
   static final class Deactivate implements Callable<Integer> {
     @Mixin private Server server = new Server();
 
+    @Mixin private Confirmation confirmation = new Confirmation();
+
     @Parameters(paramLabel = "ID", description = "The account or binding.")
     private String id = "";
 
@@ -211,8 +214,17 @@ public final class AcmeCommands {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+      AcmeAdministration accounts = server.open();
+      confirmation.require(
+          List.of(
+              "%s%s will be shut off for good%s."
+                  .formatted(
+                      id,
+                      withAccounts ? " and its accounts" : "",
+                      reason == null ? "" : ", and their certificates revoked")),
+          server.ring.isNonInteractive());
       AcmeAdministration.Ended ended =
-          server.open().deactivate(id, withAccounts, Optional.ofNullable(reason), Console::say);
+          accounts.deactivate(id, withAccounts, Optional.ofNullable(reason), Console::say);
       int done =
           server.print(ended, ended.revoked().stream().map(serial -> "revoked " + serial).toList());
       if (!ended.left().isEmpty()) {

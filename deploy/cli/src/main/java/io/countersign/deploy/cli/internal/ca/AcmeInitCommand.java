@@ -97,7 +97,7 @@ final class AcmeInitCommand implements Callable<Integer> {
             new CaCertificates(name.orElse(options.ring()), output));
     try (RingUpdater updater =
         RingUpdater.open(
-            folder, terms.settings(), terms.confirmation().listener(options.isNonInteractive()))) {
+            folder, terms.settings(), terms.confirmation().advisory(options.isNonInteractive()))) {
       return options.report(
           setup.apply(updater, options.home(), join.words(options), join.output(options)));
     }

@@ -10,6 +10,7 @@ import io.countersign.deploy.ceremony.TranscriptFile;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.Shell;
 import io.countersign.deploy.cli.internal.terminal.StdinWatcher;
@@ -113,6 +114,7 @@ public final class CeremonyCommands {
       mixinStandardHelpOptions = true)
   int abort(
       @Mixin RingOptions options,
+      @Mixin Confirmation confirmation,
       @Option(
               names = "--reason",
               paramLabel = "TEXT",
@@ -122,6 +124,11 @@ public final class CeremonyCommands {
           String reason)
       throws IOException, InterruptedException {
     CeremonyFolder folder = options.ceremony();
+    confirmation.require(
+        List.of(
+            "The ceremony of ring %s cannot be resumed after an abort, and what it has generated is destroyed."
+                .formatted(options.ring())),
+        options.isNonInteractive());
     boolean ended = TableRun.abort(options.home(), folder, reason, Console::say, Clock.systemUTC());
     Console.say(
         ended

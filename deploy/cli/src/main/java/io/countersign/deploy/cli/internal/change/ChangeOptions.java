@@ -36,7 +36,7 @@ public final class ChangeOptions {
   /** Opens the ring for a change that reports to the terminal. */
   public RingUpdater open(RingOptions options) throws IOException, InterruptedException {
     return RingUpdater.open(
-            folder(options), settings(options), confirmation().listener(options.isNonInteractive()))
+            folder(options), settings(options), confirmation().advisory(options.isNonInteractive()))
         .losing(lost.keys());
   }
 

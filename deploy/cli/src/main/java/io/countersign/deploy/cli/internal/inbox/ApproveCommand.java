@@ -44,9 +44,10 @@ import picocli.CommandLine.Parameters;
       "Approve a request with your card.",
       "The document is fetched, hashed and shown on this machine. Your card then signs one"
           + " approval for each device that you serve, and helps to unlock its share if the key is locked.",
+      "It asks at your terminal, even if the output is piped. Without a terminal it needs --yes.",
       "Example: countersign approve REQUEST --card ada.card" + " --connection local.connection",
       "Exit codes: 0 approved; 1 local error; 2 coordinator unreachable or no such"
-          + " request; 3 the request cannot be approved, or your card is not accepted; 4 more delegates must sign; 6 the"
+          + " request; 3 you did not confirm, the request cannot be approved, or your card is not accepted; 4 more delegates must sign; 6 the"
           + " data shown does not match the signed request."
     },
     mixinStandardHelpOptions = true)
@@ -89,10 +90,7 @@ public final class ApproveCommand implements Callable<Integer> {
       description = "A comment, which is signed with your approval (at most 256 characters).")
   private String comment = "";
 
-  @Option(
-      names = "--yes",
-      description = "Do not ask for confirmation. Without a terminal, the command never asks.")
-  private boolean yes;
+  @Mixin private Confirmation confirmation = new Confirmation();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -105,8 +103,8 @@ public final class ApproveCommand implements Callable<Integer> {
       throw new CommandFailure(
           ExitCode.LOCAL, "--format json and --digest go with one request: name only one");
     }
-    if (requests.isEmpty()
-        && (yes || options.json() || options.isNonInteractive() || terminal().isEmpty())) {
+    Optional<Confirmation.Terminal> terminal = confirmation.terminal(options.isNonInteractive());
+    if (requests.isEmpty() && (options.json() || terminal.isEmpty())) {
       throw new CommandFailure(
           ExitCode.LOCAL,
           "Missing required parameter: 'REQUEST'. Find its id with 'countersign inbox'");
@@ -118,7 +116,7 @@ public final class ApproveCommand implements Callable<Integer> {
               ? List.of(
                   choose(
                       InboxListing.fetch(person, /* all= */ false, Console::say).choices(),
-                      terminal().orElseThrow()))
+                      terminal.orElseThrow()::ask))
               : requests;
       int exit = ExitCode.DONE.code();
       for (String id : ids) {
@@ -167,13 +165,14 @@ public final class ApproveCommand implements Callable<Integer> {
       check.requireWhole(single.asked());
     }
     ChangeUnlocks unlocks = ChangeUnlocks.of(person, single.asked(), behalf.principal());
-    single.warningRows().forEach(Console::say);
     Optional<ShortSheet> brief = approval.sheet().shortForm();
-    show(brief.map(ShortSheet::lines).orElseGet(approval.sheet()::lines));
-    unlocks.lines().forEach(Console::say);
-    approval.requireShown();
+    List<String> sheet = new ArrayList<>(single.warningRows());
+    sheet.addAll(brief.map(ShortSheet::lines).orElseGet(approval.sheet()::lines));
+    sheet.addAll(unlocks.lines());
     ask(
         person,
+        sheet,
+        approval::requireShown,
         approval.sheet().checkLines(),
         brief.map(ShortSheet::confirmation).orElseGet(approval.sheet()::confirmation));
     unlocks.approve(validFor, comment, Console::say);
@@ -191,15 +190,15 @@ public final class ApproveCommand implements Callable<Integer> {
       approval = new ReleaseApproval(release, document.check(), digest);
     } catch (AdminException e) {
       if (document.isShort()) {
-        show(release.release().headline().rows());
+        release.release().headline().rows().forEach(Console::say);
       }
       throw e;
     }
     Optional<ShortSheet> brief = approval.sheet().shortForm();
-    show(brief.map(ShortSheet::lines).orElseGet(approval.sheet()::lines));
-    approval.requireShown();
     ask(
         person,
+        brief.map(ShortSheet::lines).orElseGet(approval.sheet()::lines),
+        approval::requireShown,
         approval.sheet().checkLines(),
         brief.map(ShortSheet::confirmation).orElseGet(approval.sheet()::confirmation));
     ReleaseDecision decision = approval.submit(validFor, comment, Console::say);
@@ -208,47 +207,15 @@ public final class ApproveCommand implements Callable<Integer> {
         : Decisions.reportShortly(person, decision);
   }
 
-  private void show(List<String> lines) {
-    if (!options.json()) {
-      lines.forEach(Console::say);
-    }
-  }
-
-  private void ask(Approver person, List<String> checked, List<String> recap) {
-    if (yes || terminal().isEmpty()) {
-      show(checked);
-    }
-    confirm(person.name(), recap, terminal());
-  }
-
-  private static Optional<Function<String, @Nullable String>> terminal() {
-    return Confirmation.systemTerminal().map(terminal -> terminal::ask);
-  }
-
-  /**
-   * @param terminal asks a question, and returns the answer or null at the end of input
-   */
-  void confirm(
-      String name, List<String> recap, Optional<Function<String, @Nullable String>> terminal) {
-    if (terminal.isEmpty() || yes || options.json()) {
-      return;
-    }
-    if (options.isNonInteractive()) {
-      throw new CommandFailure(
-          ExitCode.REFUSED,
-          "nothing is signed: --non-interactive forbids the question, so add --yes to approve");
-    }
-    String answer =
-        terminal
-            .get()
-            .apply(
-                "\n"
-                    + String.join("\n", recap)
-                    + "\n"
-                    + name
-                    + ", is this what you approve? Type yes: ");
-    if (answer == null || !answer.strip().equals("yes")) {
-      throw new CommandFailure(ExitCode.REFUSED, "not confirmed, so nothing is signed");
-    }
+  /** Shows the sheet, also if it cannot be approved, and asks if it can. */
+  private void ask(
+      Approver person,
+      List<String> sheet,
+      Runnable requireShown,
+      List<String> checked,
+      List<String> recap) {
+    sheet.forEach(Console::say);
+    requireShown.run();
+    confirmation.requireApproval(person.name(), sheet, checked, recap, options.isNonInteractive());
   }
 }

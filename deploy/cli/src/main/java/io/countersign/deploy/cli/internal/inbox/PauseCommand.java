@@ -50,7 +50,7 @@ public final class PauseCommand implements Callable<Integer> {
 
   private PauseResult pause() throws IOException, InterruptedException {
     String line = Remarks.typed("reason", reason);
-    Listener listener = confirmation.listener(options.isNonInteractive());
+    Listener listener = confirmation.advisory(options.isNonInteractive());
     Optional<NodeConfig> node = target.localNode(options.ringOptions());
     if (node.isPresent()) {
       if (!distrust.devices().isEmpty()) {

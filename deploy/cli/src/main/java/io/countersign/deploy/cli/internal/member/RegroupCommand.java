@@ -1,8 +1,10 @@
 package io.countersign.deploy.cli.internal.member;
 
 import io.countersign.admin.internal.hosts.Regrouping;
+import io.countersign.admin.internal.hosts.RingHome;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import java.io.IOException;
 import java.util.List;
@@ -28,6 +30,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class RegroupCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
+  @Mixin private Confirmation confirmation = new Confirmation();
 
   @Parameters(paramLabel = "NAME", description = "A coordinator on this machine.")
   private String name = "";
@@ -48,7 +51,10 @@ public final class RegroupCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    List<String> lines = new Regrouping(options.parties(), name).order(source, fresh);
+    RingHome here =
+        new RingHome(
+            options.home(), options.ring(), confirmation.listener(options.isNonInteractive()));
+    List<String> lines = new Regrouping(here, name).order(source, fresh);
     if (options.json()) {
       Console.json(Map.of("node", name, "from", source, "fresh", fresh, "notes", lines));
     } else {

@@ -270,7 +270,7 @@ public final class UpCommand implements Callable<Integer> {
     LocalService local =
         new LocalService(
             new RingHome(
-                step.home(), step.ring(), new Confirmation().listener(step.isNonInteractive())));
+                step.home(), step.ring(), new Confirmation().advisory(step.isNonInteractive())));
     if (local.exists()) {
       Console.say(
           "a service is sealed after each start: see 'countersign service status' and 'service unseal'");
@@ -299,7 +299,7 @@ public final class UpCommand implements Callable<Integer> {
     TrialCa ca =
         new TrialCa(
             new RingHome(
-                step.home(), step.ring(), new Confirmation().listener(step.isNonInteractive())),
+                step.home(), step.ring(), new Confirmation().advisory(step.isNonInteractive())),
             wait);
     ChangeResult result = ca.create();
     if (result.isDone()) {

@@ -1,8 +1,10 @@
 package io.countersign.deploy.cli.internal.service;
 
+import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.service.OperatorClient;
 import io.countersign.admin.internal.service.ServiceControl;
 import io.countersign.client.internal.Deadline;
+import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.DurationConverter;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
@@ -145,9 +147,12 @@ final class StateCommands {
 
     @Override
     ExitCode run(OperatorClient service) throws InterruptedException {
-      confirmation.require(
-          List.of("The service will refuse all calls until the ring's approvers unseal it."),
-          options().isNonInteractive());
+      if (!confirmation
+          .advisory(options().isNonInteractive())
+          .confirm(
+              List.of("The service will refuse all calls until the ring's approvers unseal it."))) {
+        throw new CommandFailure(ExitCode.LOCAL, RingUpdater.NOT_CONFIRMED);
+      }
       return report(this, ServiceControl.seal(service));
     }
   }

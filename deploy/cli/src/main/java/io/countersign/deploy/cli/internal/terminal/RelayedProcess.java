@@ -59,7 +59,7 @@ public final class RelayedProcess {
     return exit;
   }
 
-  private static boolean isTerminal(int descriptor) throws IOException {
+  static boolean isTerminal(int descriptor) throws IOException {
     return Files.readSymbolicLink(Path.of("/proc/self/fd/" + descriptor))
         .toString()
         .matches("/dev/(pts/|tty|console|hvc).*");

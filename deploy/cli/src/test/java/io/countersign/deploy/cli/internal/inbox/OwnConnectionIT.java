@@ -139,7 +139,7 @@ class OwnConnectionIT {
     server.conflicts.add(
         () -> show(request.request().name(), Map.of("device-2", List.of(bob.jws().text()))));
 
-    assertThat(run("approve", id, "--valid-for", "2m", "--format", "json")).isZero();
+    assertThat(run("approve", "--yes", id, "--valid-for", "2m", "--format", "json")).isZero();
 
     List<SignedApproval> sent = server.posted.stream().map(SignedApproval::again).toList();
     assertThat(sent).map(one -> one.approval().device()).isEqualTo(DEVICES);
@@ -156,9 +156,9 @@ class OwnConnectionIT {
     show(request.request().name(), Map.of());
     server.answers.put("/v1/inbox/" + id + "/content", DOCUMENT);
 
-    assertThat(run("approve", first, id, "--format", "json")).isEqualTo(1);
+    assertThat(run("approve", "--yes", first, id, "--format", "json")).isEqualTo(1);
     assertThat(server.posted).isEmpty();
-    assertThat(run("approve", first, id)).isZero();
+    assertThat(run("approve", "--yes", first, id)).isZero();
     assertThat(server.posted)
         .map(text -> SignedApproval.again(text).approval().request())
         .containsExactly(first, first, first, id, id, id);
@@ -169,20 +169,15 @@ class OwnConnectionIT {
     server.answers.put("/v1/inbox/" + id + "/content", "Pay two.".getBytes(StandardCharsets.UTF_8));
 
     assertThat(run("inbox", id)).isEqualTo(6);
-    assertThat(run("approve", id)).isEqualTo(6);
+    assertThat(run("approve", "--yes", id)).isEqualTo(6);
     assertThat(server.posted).isEmpty();
   }
 
   @Test
-  void nonInteractiveAtATerminalApprovesOnlyWithYes() {
-    ApproveCommand silent =
-        CommandLine.populateCommand(new ApproveCommand(), id, "--non-interactive");
-
-    assertThatThrownBy(() -> silent.confirm("ada", List.of(), Optional.of(question -> "yes")))
-        .hasMessageContaining("--yes");
-    silent.confirm("ada", List.of(), Optional.empty());
-    CommandLine.populateCommand(new ApproveCommand(), id, "--non-interactive", "--yes")
-        .confirm("ada", List.of(), Optional.of(question -> "no"));
+  void approvesNothingWithoutYes() {
+    assertThat(run("approve", id)).isEqualTo(3);
+    assertThat(run("approve", id, "--format", "json")).isEqualTo(3);
+    assertThat(server.posted).isEmpty();
   }
 
   @Test
@@ -241,7 +236,7 @@ class OwnConnectionIT {
     String elsewhere = PEOPLE.approve(ring, "bob", "device-1", request, "").jws().text();
     show(request.request().name(), Map.of("device-2", List.of(elsewhere)));
 
-    assertThat(run("approve", id)).isEqualTo(6);
+    assertThat(run("approve", "--yes", id)).isEqualTo(6);
     assertThat(server.posted).isEmpty();
   }
 

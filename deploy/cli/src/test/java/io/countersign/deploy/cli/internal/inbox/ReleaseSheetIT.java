@@ -155,7 +155,15 @@ class ReleaseSheetIT {
         .startsWith("Release: files from operator")
         .containsSubsequence("1. a", "| Notes", "1. b")
         .containsOnlyOnce("awaited ");
-    assertThat(run("approve", id(parts.get(1)), "--document", dist.toString(), "--format", "json"))
+    assertThat(
+            run(
+                "approve",
+                "--yes",
+                id(parts.get(1)),
+                "--document",
+                dist.toString(),
+                "--format",
+                "json"))
         .isZero();
     assertThat(approved()).containsExactly(id(parts.get(0)), id(parts.get(1)));
   }
@@ -314,12 +322,13 @@ class ReleaseSheetIT {
     Batch.Entry text = TestMandates.enclosing("install.sh", TestMandates.content("rm -r ~\n"));
     List<SignedRequest> parts = offer(release("", batch("main", "a", "one"), listing(text)));
 
-    assertThat(run("approve", id(parts.get(0)), "--document", dist.toString())).isEqualTo(6);
+    assertThat(run("approve", "--yes", id(parts.get(0)), "--document", dist.toString()))
+        .isEqualTo(6);
     assertThat(server.posted).isEmpty();
     assertThatThrownBy(() -> prepare(parts.get(0))).hasMessageContaining("entry 1, install.sh");
 
     Files.writeString(dist.resolve("install.sh"), "rm -r ~\n");
-    assertThat(run("approve", id(parts.get(0)), "--document", dist.toString())).isZero();
+    assertThat(run("approve", "--yes", id(parts.get(0)), "--document", dist.toString())).isZero();
   }
 
   @Test
@@ -329,9 +338,9 @@ class ReleaseSheetIT {
             .sign();
     offer(List.of(batch));
 
-    assertThat(run("approve", id(batch), "--document", dist.toString())).isEqualTo(6);
+    assertThat(run("approve", "--yes", id(batch), "--document", dist.toString())).isEqualTo(6);
     assertThat(server.posted).isEmpty();
-    assertThat(run("approve", id(batch))).isZero();
+    assertThat(run("approve", "--yes", id(batch))).isZero();
   }
 
   @Test
@@ -341,7 +350,7 @@ class ReleaseSheetIT {
       String id = id(offer(List.of(mandate.parent())).get(0));
       Path planted = Files.write(dist.resolve("app"), mandate.content().toByteArray());
 
-      assertThat(run("approve", id, "--document", planted.toString())).isEqualTo(1);
+      assertThat(run("approve", "--yes", id, "--document", planted.toString())).isEqualTo(1);
       assertThat(server.posted).isEmpty();
     }
   }
@@ -400,7 +409,7 @@ class ReleaseSheetIT {
           .hasMessageContaining(one.getKey());
       assertThat(inbox()).filteredOn(line -> !line.startsWith(" ")).hasSameSizeAs(one.getValue());
     }
-    assertThat(run("approve", id(first))).isEqualTo(6);
+    assertThat(run("approve", "--yes", id(first))).isEqualTo(6);
     assertThat(server.posted).isEmpty();
     assertThat(run("refuse", id(first), "--reason", "broken")).isZero();
     assertThat(server.posted).hasSize(1);
@@ -466,7 +475,7 @@ class ReleaseSheetIT {
                 batch("main", "b", "two"),
                 batch("main", "c", "three")));
 
-    assertThat(run("approve", id(parts.get(0)), "--for", "bob")).isZero();
+    assertThat(run("approve", "--yes", id(parts.get(0)), "--for", "bob")).isZero();
 
     assertThat(approved()).containsExactly(id(parts.get(1)), id(parts.get(2)));
     assertThat(server.posted)

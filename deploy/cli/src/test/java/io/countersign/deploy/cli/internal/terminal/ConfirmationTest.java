@@ -14,38 +14,96 @@ import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class ConfirmationTest {
-  private final List<String> questions = new ArrayList<>();
+  private final List<String> screen = new ArrayList<>();
 
-  private Confirmation answering(String answer, String... arguments) {
-    Confirmation.Terminal terminal =
-        question -> {
-          questions.add(question);
-          return answer;
-        };
-    return CommandLine.populateCommand(new Confirmation(Optional.of(terminal)), arguments);
+  private Optional<Confirmation.Terminal> typing(String answer) {
+    return Optional.of(
+        new Confirmation.Terminal() {
+          @Override
+          public String ask(String question) {
+            screen.add(question);
+            return answer;
+          }
+
+          @Override
+          public void repeat(List<String> lines) {
+            screen.addAll(lines);
+          }
+        });
+  }
+
+  /** A person at a terminal who has piped the output. */
+  private Confirmation piped(String answer, String... arguments) {
+    return CommandLine.populateCommand(
+        new Confirmation(() -> typing(answer), Optional::empty), arguments);
+  }
+
+  private static Confirmation withoutTerminal(String... arguments) {
+    return CommandLine.populateCommand(
+        new Confirmation(Optional::empty, Optional::empty), arguments);
+  }
+
+  private static void approve(Confirmation confirmation, boolean nonInteractive) {
+    confirmation.requireApproval(
+        "ada", List.of("the sheet"), List.of(), List.of("the recap"), nonInteractive);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"y", "yes", " YES "})
   void goesOnAfterYes(String answer) {
-    answering(answer).require(List.of(), false);
-    assertThat(questions).hasSize(1);
+    piped(answer).require(List.of("the loss"), false);
+    assertThat(screen).containsExactly("the loss", "Continue? [y/N] ");
   }
 
   @ParameterizedTest
   @NullSource
   @ValueSource(strings = {"", "n", "yes?"})
   void stopsAfterAnyOtherAnswer(String answer) {
-    assertThatThrownBy(() -> answering(answer).require(List.of(), false))
+    assertThatThrownBy(() -> piped(answer).require(List.of(), false))
         .isInstanceOf(AdminException.class)
         .hasMessageContaining("nothing was changed");
+    assertThat(piped(answer).listener(false).confirm(List.of())).isFalse();
   }
 
   @Test
-  void neverAsksAScript() {
-    answering("no", "--yes").require(List.of(), false);
-    answering("no").require(List.of(), true);
-    new Confirmation(Optional.empty()).require(List.of(), false);
-    assertThat(questions).isEmpty();
+  void refusesIfNobodyCanBeAsked() {
+    assertThatThrownBy(() -> withoutTerminal().require(List.of(), false))
+        .hasMessageContainingAll("no terminal", "--yes");
+    assertThatThrownBy(() -> piped("yes").listener(true).confirm(List.of()))
+        .hasMessageContainingAll("--non-interactive", "--yes");
+    assertThatThrownBy(() -> approve(withoutTerminal(), false)).hasMessageContaining("--yes");
+    assertThatThrownBy(() -> approve(piped("yes"), true)).hasMessageContaining("--yes");
+    assertThat(screen).isEmpty();
+  }
+
+  @Test
+  void theOptionAnswersEveryQuestion() {
+    piped("no", "--yes").require(List.of(), false);
+    approve(piped("no", "--yes"), false);
+    approve(withoutTerminal("-y"), true);
+    assertThat(screen).isEmpty();
+  }
+
+  @Test
+  void anApproverSeesTheSheetAndTypesTheWholeWord() {
+    approve(piped("yes"), false);
+    assertThat(String.join("", screen)).containsSubsequence("the sheet", "the recap", "Type yes");
+    assertThatThrownBy(() -> approve(piped("y"), false)).hasMessageContaining("nothing is signed");
+  }
+
+  @Test
+  void aProposalAsksOnlyAPersonWhoReadsTheOutput() {
+    assertThat(withoutTerminal().advisory(false).confirm(List.of())).isTrue();
+    assertThat(piped("no").advisory(false).confirm(List.of())).isTrue();
+    Confirmation read = new Confirmation(() -> typing("no"), () -> typing("no"));
+    assertThat(read.advisory(false).confirm(List.of())).isFalse();
+  }
+
+  @Test
+  void aProposalThatNobodyElseDecidesNeedsAYes() {
+    Confirmation confirmation = withoutTerminal();
+    confirmation.insist();
+    assertThatThrownBy(() -> confirmation.advisory(false).confirm(List.of()))
+        .hasMessageContaining("--yes");
   }
 }
