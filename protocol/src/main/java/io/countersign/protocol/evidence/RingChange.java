@@ -43,6 +43,21 @@ public final class RingChange {
     this.policy = ring.policy();
   }
 
+  private RingChange(RingChange other) {
+    this.ring = other.ring;
+    this.parties = new ArrayList<>(other.parties);
+    this.agents = new ArrayList<>(other.agents);
+    this.keys = new ArrayList<>(other.keys);
+    this.names = new ArrayList<>(other.names);
+    this.guards = new ArrayList<>(other.guards);
+    this.policy = other.policy;
+  }
+
+  /** Returns an equal change, on which a further step can be tried without affecting this one. */
+  public RingChange copy() {
+    return new RingChange(this);
+  }
+
   /** Starts a change from the current record. */
   public static RingChange of(Ring ring) {
     return new RingChange(ring);

@@ -135,8 +135,13 @@ class AssessmentIT {
     List<Finding> found = with("requester-orphaned");
     assertThat(found).hasSize(1).isEqualTo(OrphanFindings.afterRevoking(ring, "cy"));
     assertThat(commands(found.get(0)))
-        .containsExactly("member revoke operator", "member rights operator --person PERSON");
+        .containsExactly("member revoke cy", "member rights operator --person PERSON");
     assertThat(OrphanFindings.afterRevoking(ring, "bo")).isEmpty();
+
+    var proposing = new AccessPolicy.Requester(TestRing.REQUESTER, "cy", List.of("swa"));
+    people.take(ring, RingChange.of(ring).policy(policy -> policy.with(proposing)));
+    assertThat(commands(with("requester-orphaned").get(0)))
+        .containsExactly("member revoke operator", "member rights operator --person PERSON --key KEYS");
 
     people.take(ring, TestPeople.link(ring, "bo"));
     assertThat(with("requester-orphaned")).isEmpty();

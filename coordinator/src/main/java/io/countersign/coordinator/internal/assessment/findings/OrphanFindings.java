@@ -1,5 +1,8 @@
 package io.countersign.coordinator.internal.assessment.findings;
 
+import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
@@ -28,21 +31,38 @@ public final class OrphanFindings {
     return ring.submitters().stream()
         .flatMap(party -> ring.policy().requester(party.name()).stream())
         .filter(requester -> isRevoked.test(requester.person()))
-        .map(requester -> finding(requester.name(), requester.person()))
+        .map(requester -> finding(ring, requester))
         .toList();
   }
 
-  private static Finding finding(String requester, String person) {
-    return Finding.of(
-        FindingCause.REQUESTER_ORPHANED,
-        "requester " + requester,
-        Finding.State.NEEDS_STEP,
-        "keeps its rights, although it is linked to the revoked person " + person,
-        Step.run("member", "revoke", requester)
-            .administered()
-            .onlyIf(person + " may still have its keys"),
+  private static Finding finding(Ring ring, AccessPolicy.Requester rights) {
+    String requester = rights.name();
+    String person = rights.person();
+    String subject = "requester " + requester;
+    Step relink =
         Step.run("member", "rights", requester, "--person", "PERSON")
             .administered()
-            .onlyIf("another person controls it instead"));
+            .onlyIf("another person controls it instead");
+    String keeps = person + " may still have its keys";
+    if (!rights.keys().equals(List.of(RingRecord.SWA))) {
+      boolean isService = ring.party(requester).orElseThrow().role() == Role.SERVICE;
+      return Finding.of(
+          FindingCause.REQUESTER_ORPHANED,
+          subject,
+          Finding.State.NEEDS_STEP,
+          "keeps its rights, although it is linked to the revoked person " + person,
+          Step.run("member", "revoke", isService ? requester : person).administered().onlyIf(keeps),
+          relink);
+    }
+    return Finding.of(
+        FindingCause.REQUESTER_ORPHANED,
+        subject,
+        Finding.State.NEEDS_STEP,
+        "can sign nothing but still propose changes, although it is linked to the revoked person " + person,
+        Step.byHand("add a requester with the key swa: see 'countersign member add-requester --help'").onlyIf(keeps),
+        Step.run("member", "revoke", requester).administered().onlyIf(keeps),
+        Step.run("member", "rights", requester, "--person", "PERSON", "--key", "KEYS")
+            .administered()
+            .onlyIf(relink.condition()));
   }
 }

@@ -255,7 +255,7 @@ public final class RingUpdater implements AutoCloseable {
             Configuration before = ring().configuration();
             proposal.signAndSubmit(
                 wanted.get(),
-                withSelfApproval(warnings, wanted.get()),
+                withSideEffects(warnings, wanted.get()),
                 losing,
                 shortened,
                 this::confirm);
@@ -276,8 +276,14 @@ public final class RingUpdater implements AutoCloseable {
         });
   }
 
-  private List<String> withSelfApproval(List<String> warnings, Configuration after) {
+  /** Returns what ends the requesters of revoked people. {@link #apply} uses it for each change. */
+  public LinkedRequesters linkedRequesters() {
+    return new LinkedRequesters(ring(), session.config().requester(), clock.instant());
+  }
+
+  private List<String> withSideEffects(List<String> warnings, Configuration after) {
     List<String> all = new ArrayList<>(warnings);
+    all.addAll(linkedRequesters().warnings(after));
     if (!ring().policy().selfApproval(RingRecord.SWA)
         && after.policy().selfApproval(RingRecord.SWA)
         && !SafeDefaults.hasSpare(after)) {
@@ -337,7 +343,7 @@ public final class RingUpdater implements AutoCloseable {
       RingChange made = change.of(ring());
       return made.changesNothing()
           ? format.bareUpgrade()
-          : Optional.of(SafeDefaults.survivable(made, ring(), clock.instant()));
+          : Optional.of(SafeDefaults.survivable(linkedRequesters().endOfLeavers(made), ring(), clock.instant()));
     } catch (EvidenceException e) {
       throw new AdminException(Reason.REFUSED, String.valueOf(e.getMessage()));
     }

@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.changes.policy;
 
+import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.admin.internal.changes.ChangeResult;
 import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.session.DelegationIds;
@@ -15,15 +16,34 @@ import java.util.List;
 public final class MemberRights {
   private MemberRights() {}
 
-  /** Revokes a party or an approver. It is done once no key could sign without the revocation. */
+  /**
+   * Revokes a party, or an approver with their requesters. It is done once no key could sign without
+   * the revocation.
+   */
   public static ChangeResult revoke(RingUpdater updater, String name)
       throws IOException, InterruptedException {
-    ChangeResult result = updater.apply(ring -> Changes.revoke(ring, name), name + " is revoked");
+    ChangeResult result =
+        updater.apply(
+            ring -> updater.linkedRequesters().end(Changes.revoke(ring, name), name::equals),
+            validShares(updater.ring(), name),
+            name + " is revoked");
     if (result.isDone()) {
-      OrphanFindings.afterRevoking(updater.ring(), name)
-          .forEach(one -> updater.progress("warning: " + one.subject() + " " + one.sentence()));
+      validShares(updater.ring(), name).forEach(updater::progress);
+      for (Finding left : OrphanFindings.afterRevoking(updater.ring(), name)) {
+        updater.progress("warning: " + left.subject() + " " + left.sentence());
+      }
     }
     return result;
+  }
+
+  /** Returns a warning if the name is that of a device whose shares a revocation leaves valid. */
+  static List<String> validShares(Ring ring, String name) {
+    List<String> keys = Names.heldBy(ring, name, Names.activeKeys(ring));
+    return keys.isEmpty()
+        ? List.of()
+        : List.of(
+            "warning: a revocation leaves the shares that %1$s has of %2$s valid. To make them useless, run 'countersign device remove %1$s', or 'countersign device replace %1$s --with NEW'"
+                .formatted(name, Names.listed(keys)));
   }
 
   /** Revokes a delegation, named by its id or a unique prefix of it. */

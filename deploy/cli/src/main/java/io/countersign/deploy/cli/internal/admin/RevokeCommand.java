@@ -17,6 +17,8 @@ import picocli.CommandLine.Parameters;
       "NAME is a node, requester, approver, heartbeat source or satellite. It loses its rights"
           + " as soon as the new configuration record applies, even during a signing attempt.",
       "Example: countersign member revoke yuri",
+      "The same record revokes the requesters that are linked to a person. For a device, use"
+          + " 'countersign device remove', which also makes its shares useless.",
       ChangeOptions.EXITS
     },
     mixinStandardHelpOptions = true)

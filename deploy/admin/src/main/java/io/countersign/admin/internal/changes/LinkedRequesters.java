@@ -1,0 +1,111 @@
+package io.countersign.admin.internal.changes;
+
+import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.evidence.Configuration;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
+import io.countersign.coordinator.internal.survival.Proposers;
+import io.countersign.coordinator.internal.survival.SurvivalEvidence;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Ends the requesters of the people whom a change revokes, in the same record: whoever leaves may
+ * still have their keys, and could go on signing under their grants.
+ *
+ * <p>This never stands in the way of the revocation. A requester that the ring needs for its next
+ * change keeps only the right to propose one, and is left alone if the record cannot do that either.
+ *
+ * @param proposer the requester or person who asks for the change
+ */
+public record LinkedRequesters(Ring ring, String proposer, Instant now) {
+  private static final List<String> ONLY_CHANGES = List.of(RingRecord.SWA);
+
+  /** Completes a change for the people whom it revokes. */
+  RingChange endOfLeavers(RingChange change) {
+    if (linked(person -> !person.isEmpty()).isEmpty()) {
+      return change;
+    }
+    Configuration after = change.configuration(now);
+    return end(change, person -> leaves(person, after));
+  }
+
+  /** Completes a change for these people, even if an earlier record has revoked them. */
+  public RingChange end(RingChange change, Predicate<String> people) {
+    RingChange whole = change;
+    for (AccessPolicy.Requester rights : linked(people)) {
+      RingChange so = whole;
+      whole = revoked(so, rights).or(() -> restricted(so, rights)).orElse(so);
+    }
+    return whole;
+  }
+
+  /** Returns a warning for each requester that outlasts its person in a new configuration. */
+  List<String> warnings(Configuration after) {
+    return linked(person -> leaves(person, after)).stream()
+        .filter(rights -> !isRevoked(rights.name(), after))
+        .flatMap(rights -> after.policy().requester(rights.name()).stream())
+        .filter(rights -> leaves(rights.person(), after))
+        .map(
+            rights ->
+                rights.keys().equals(ONLY_CHANGES)
+                    ? "The ring needs %1$s, the requester of %2$s, for its next change. Its grants end, and it can then only propose changes. Add another with 'countersign member add-requester', and revoke %1$s from there."
+                        .formatted(rights.name(), rights.person())
+                    : "This record cannot also end %1$s, the requester of %2$s. Once it is active, run 'countersign member revoke %2$s' again."
+                        .formatted(rights.name(), rights.person()))
+        .toList();
+  }
+
+  private List<AccessPolicy.Requester> linked(Predicate<String> people) {
+    return ring.inForce(Role.REQUESTER).stream()
+        .flatMap(party -> ring.policy().requester(party.name()).stream())
+        .filter(rights -> people.test(rights.person()))
+        .toList();
+  }
+
+  private boolean leaves(String person, Configuration after) {
+    return ring.record().cards().containsKey(person) && !after.record().cards().containsKey(person);
+  }
+
+  private static boolean isRevoked(String party, Configuration content) {
+    return content.record().parties().stream()
+        .anyMatch(one -> one.name().equals(party) && one.revoked());
+  }
+
+  private Optional<RingChange> revoked(RingChange change, AccessPolicy.Requester rights) {
+    if (allowed(change).filter(after -> isRevoked(rights.name(), after)).isPresent()) {
+      return Optional.of(change);
+    }
+    RingChange wider = change.copy().revoke(rights.name());
+    // Coordinators hold back a record that leaves nobody who is known to be able to propose.
+    SurvivalEvidence best = SurvivalEvidence.NONE.with(any -> true, SurvivalEvidence.Sign.SHOWN);
+    return allowed(wider)
+        .filter(after -> Proposers.risk(ring, after, proposer, best).isEmpty())
+        .map(after -> wider);
+  }
+
+  private Optional<RingChange> restricted(RingChange change, AccessPolicy.Requester rights) {
+    List<String> keys = rights.keys().contains(RingRecord.SWA) ? ONLY_CHANGES : List.of();
+    RingChange wider =
+        change
+            .copy()
+            .policy(
+                policy ->
+                    policy.with(
+                        new AccessPolicy.Requester(rights.name(), rights.person(), keys, rights.oidc())));
+    return allowed(wider).map(after -> wider);
+  }
+
+  private Optional<Configuration> allowed(RingChange change) {
+    try {
+      return Optional.of(change.configuration(now));
+    } catch (EvidenceException refused) {
+      return Optional.empty();
+    }
+  }
+}
