@@ -11,5 +11,5 @@ test('an entry is written as in Java', () => {
 });
 
 test('text stays text in a spreadsheet', () => {
-  for (const [text, cell] of cells) assert.ok(line({ ...entry, underKind: 'batch', reason: text }).endsWith(`,${cell},"di",""\r\n`), cell);
+  for (const [text, cell] of cells) assert.ok(line({ ...entry, underKind: 'batch', file: undefined, reason: text }).endsWith(`,${cell},"di","","",,"",""\r\n`), cell);
 });

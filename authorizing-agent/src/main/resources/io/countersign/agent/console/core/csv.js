@@ -4,9 +4,12 @@ import { LAST_SECOND } from './request.js';
 /** @import {Decision, Entry} from './history.js' */
 
 /** The first line. Without the byte-order mark, Excel would not read UTF-8. */
-export const HEAD = '\ufeffid,state,accepted,ended,key,purpose,algorithm,requester,name,size,digest,note,job,under,approved,refused,reason,compared,unseen\r\n';
+export const HEAD = '\ufeffid,state,accepted,ended,key,purpose,algorithm,requester,name,size,digest,note,job,under,approved,refused,reason,compared,unseen,filePath,fileSize,fileSha256,fileFormat\r\n';
 
 export const CERTIFICATES_HEAD = '\ufeffserial,names,keyId,notAfter,state,revoked,reason\r\n';
+
+/** @type {import('./subject.js').Subject} */
+const NO_FILE = { name: '', size: -1, sha256: '', format: '', parameters: {} };
 
 const INVISIBLE = /(?![\n\u200c]|\u200d)[\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]/gu;
 /** Texts that a spreadsheet leaves alone: most that start with a letter, and most hashes. */
@@ -26,6 +29,9 @@ function text(value) {
   return `"${SAFE.test(inert) ? '' : "'"}${inert.replaceAll('"', '""')}"`;
 }
 
+/** @param {number} bytes negative if unknown */
+const size = (bytes) => (bytes < 0 ? '' : Number(bytes));
+
 /** @param {number} seconds */
 const time = (seconds) => (seconds && seconds <= LAST_SECOND ? new Date(seconds * 1000).toISOString().replace('.000', '') : '');
 
@@ -38,9 +44,12 @@ export function line(entry) {
   const job = Object.keys(entry.job).sort().map((label) => `${label} ${entry.job[label]}`);
   const lists = [entry.approvals.map(who), entry.refusals.map((no) => `${who(no)}: ${no.text}`)];
   const compared = entry.approvals.filter(({ seen }) => seen === 'matched').map(who);
+  const file = entry.file ?? NO_FILE;
+  const { directory = '.' } = file.parameters;
   return `${[
     text(entry.id), text(entry.state), time(entry.accepted), time(entry.ended),
-    ...[entry.key, entry.purpose, entry.algorithm, entry.requester, entry.name].map(text), entry.size < 0 ? '' : Number(entry.size),
+    ...[entry.key, entry.purpose, entry.algorithm, entry.requester, entry.name].map(text), size(entry.size),
     ...[entry.digest, entry.note, job.join(', '), entry.under, ...lists.map((list) => list.join(', ')), entry.reason, compared.join(', '), unseen(entry.underKind)].map(text),
+    text(directory === '.' ? file.name : `${directory}/${file.name}`), size(file.size), text(file.sha256), text(file.format),
   ].join(',')}\r\n`;
 }

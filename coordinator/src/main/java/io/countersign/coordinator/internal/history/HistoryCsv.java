@@ -1,5 +1,9 @@
 package io.countersign.coordinator.internal.history;
 
+import io.countersign.protocol.internal.subject.SignedPath;
+import io.countersign.protocol.internal.subject.NamedFile;
+import java.util.Objects;
+import java.util.Map;
 import io.countersign.coordinator.internal.history.HistoryEntry.Decision;
 import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
@@ -18,7 +22,7 @@ public final class HistoryCsv {
   /** The first line. Without the byte-order mark, Excel would not read UTF-8. */
   public static final String HEAD =
       "\uFEFFid,state,accepted,ended,key,purpose,algorithm,requester,name,size,digest,note,job,"
-          + "under,approved,refused,reason,compared,unseen\r\n";
+          + "under,approved,refused,reason,compared,unseen,filePath,fileSize,fileSha256,fileFormat\r\n";
 
   private static final Pattern INVISIBLE =
       Pattern.compile("[\\p{Cc}\\p{Cf}\\p{Cs}\\p{Zl}\\p{Zp}&&[^\\n\\u200c\\u200d]]");
@@ -33,6 +37,8 @@ public final class HistoryCsv {
   /** Where a spreadsheet that splits at semicolons would find a formula within a cell. */
   private static final Pattern INNER_FORMULA = Pattern.compile("(?<=[;\\n])(?=[ \"]*[=+\\-@])");
 
+  private static final NamedFile NO_FILE = new NamedFile("", -1, "", "", Map.of());
+
   private HistoryCsv() {}
 
   public static String lines(List<HistoryEntry> entries) {
@@ -40,6 +46,7 @@ public final class HistoryCsv {
   }
 
   private static String line(HistoryEntry entry) {
+    NamedFile file = Objects.requireNonNullElse(entry.shown().file(), NO_FILE);
     return Stream.of(
             text(entry.id()),
             text(entry.state()),
@@ -50,7 +57,7 @@ public final class HistoryCsv {
             text(entry.algorithm()),
             text(entry.requester()),
             text(entry.name()),
-            entry.size() < 0 ? "" : Long.toString(entry.size()),
+            size(entry.size()),
             text(entry.digest()),
             text(entry.note()),
             text(JobFacts.line(new TreeMap<>(entry.job()))),
@@ -63,8 +70,21 @@ public final class HistoryCsv {
                     entry.approvals().stream()
                         .filter(one -> Seen.MATCHED.label().equals(one.seen()))
                         .map(Decision::who))),
-            text(entry.unseen()))
+            text(entry.unseen()),
+            text(path(file)),
+            size(file.size()),
+            text(file.sha256()),
+            text(file.format()))
         .collect(Collectors.joining(",", "", "\r\n"));
+  }
+
+  private static String path(NamedFile file) {
+    String directory = file.parameters().getOrDefault(SignedPath.DIRECTORY, ".");
+    return directory.equals(".") ? file.name() : directory + "/" + file.name();
+  }
+
+  private static String size(long bytes) {
+    return bytes < 0 ? "" : Long.toString(bytes);
   }
 
   private static String joined(Stream<String> texts) {

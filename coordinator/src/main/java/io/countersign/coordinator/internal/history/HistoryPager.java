@@ -35,13 +35,15 @@ public final class HistoryPager {
   /** The requests that a caller may see. */
   public static final class Sight {
     /** Of a console's node. */
-    public static final Sight ALL = new Sight(List.of(), (key, requester) -> true);
+    public static final Sight ALL = new Sight(List.of(), Optional.empty(), (key, requester) -> true);
 
     private final List<Terms.AnyOf> terms;
+    private final Optional<List<String>> onlyKeys;
     private final BiPredicate<String, String> sees;
 
-    private Sight(List<Terms.AnyOf> terms, BiPredicate<String, String> sees) {
+    private Sight(List<Terms.AnyOf> terms, Optional<List<String>> onlyKeys, BiPredicate<String, String> sees) {
       this.terms = terms;
+      this.onlyKeys = onlyKeys;
       this.sees = sees;
     }
 
@@ -50,9 +52,24 @@ public final class HistoryPager {
       return sees.test(key, requester);
     }
 
+    /**
+     * Refuses a search for a key that the caller cannot see, which would seem to have signed nothing.
+     *
+     * @param key empty for all that can be seen
+     * @throws IllegalArgumentException that lists those keys
+     */
+    public void requireKey(String key) {
+      if (!key.isEmpty() && onlyKeys.filter(keys -> !keys.contains(key)).isPresent()) {
+        throw new IllegalArgumentException(
+            "this card does not see the requests for key '%s', only those for: %s"
+                .formatted(key, String.join(", ", onlyKeys.orElseThrow())));
+      }
+    }
+
     public static Sight ofRequester(String name) {
       return new Sight(
           List.of(Terms.field("requester", List.of(name))),
+          Optional.empty(),
           (key, requester) -> requester.equals(name));
     }
 
@@ -61,7 +78,7 @@ public final class HistoryPager {
      */
     public static Sight ofKeys(List<String> keys, BiPredicate<String, String> sees) {
       return new Sight(
-          List.of(Terms.field("key", keys)), sees.and((key, requester) -> keys.contains(key)));
+          List.of(Terms.field("key", keys)), Optional.of(keys), sees.and((key, requester) -> keys.contains(key)));
     }
   }
 

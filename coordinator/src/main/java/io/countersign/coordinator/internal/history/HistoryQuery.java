@@ -1,5 +1,7 @@
 package io.countersign.coordinator.internal.history;
 
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Ring;
 import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.evidence.Name;
 import java.net.URLEncoder;
@@ -64,6 +66,30 @@ public final class HistoryQuery {
     this.until = seconds("until", Long.MAX_VALUE);
     require(since <= until, "since must not be later than until");
     this.words = Stream.of(folded(value("text")).split("\\s+")).filter(w -> !w.isEmpty()).toList();
+  }
+
+  /**
+   * Refuses a name that the ring never had, for which the answer would be that nothing was signed.
+   *
+   * @throws IllegalArgumentException that lists the ring's names
+   */
+  public void requireKnownIn(Ring ring) {
+    List<String> approvers =
+        ring.record().agents().stream().map(RingRecord.AgentEntry::name).distinct().toList();
+    Stream<String> parties =
+        ring.parties().stream().filter(one -> one.role().submitsRequests()).map(Ring.Party::name);
+    // People propose changes under their own names.
+    Stream<String> people = approvers.stream().filter(one -> ring.policy().person(one).isPresent());
+    requireAmong(ring, "key", ring.keys().stream().map(Ring.KeySet::name).toList());
+    requireAmong(ring, "requester", Stream.concat(parties, people).toList());
+    requireAmong(ring, "approver", approvers);
+  }
+
+  private void requireAmong(Ring ring, String filter, List<String> known) {
+    require(
+        !filters.containsKey(filter) || known.contains(value(filter)),
+        "ring %s never had the %s '%s': name one of %s"
+            .formatted(ring.name(), filter, value(filter), String.join(", ", known)));
   }
 
   private String value(String filter) {

@@ -78,7 +78,10 @@ record HistoryRoutes(HttpSetup setup, Asker asker, RequestHistory history, Execu
     HistoryPager.Call call;
     try {
       int limit = Routes.limitOf(request, 50, HistoryPage.MOST);
-      call = new HistoryPager.Call(new HistoryQuery(parameters), sight, after, limit);
+      HistoryQuery query = new HistoryQuery(parameters);
+      query.requireKnownIn(setup.ring().snapshot());
+      sight.requireKey(parameters.getOrDefault("key", "").strip());
+      call = new HistoryPager.Call(query, sight, after, limit);
     } catch (IllegalArgumentException e) {
       throw Problem.badRequest(String.valueOf(e.getMessage()));
     }

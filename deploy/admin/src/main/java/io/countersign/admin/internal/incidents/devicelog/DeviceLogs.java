@@ -190,6 +190,11 @@ public record DeviceLogs(
     if (denied.isPresent()) {
       throw new AdminException(AdminException.Reason.REFUSED, denied.get());
     }
+    try {
+      new HistoryQuery(Map.of("requester", askedBy)).requireKnownIn(ring);
+    } catch (IllegalArgumentException e) {
+      throw new AdminException(AdminException.Reason.LOCAL, String.valueOf(e.getMessage()));
+    }
     return new Scope(
         key.isEmpty() ? keys : List.of(key),
         askedBy.isEmpty() ? requester : askedBy,
