@@ -2,6 +2,7 @@ package io.countersign.admin;
 
 import static io.countersign.admin.Failures.translating;
 
+import java.util.Set;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.approving.Approver;
 import io.countersign.admin.internal.approving.Decision;
@@ -115,7 +116,7 @@ public final class ApproverClient implements AutoCloseable {
    *     document
    */
   public ApprovalSheet read(String request) throws IOException, InterruptedException {
-    return verify(request, "");
+    return verify(request, "", Set.of());
   }
 
   /**
@@ -124,7 +125,18 @@ public final class ApproverClient implements AutoCloseable {
    * @param ownCopy a file, or for a batch the directory that holds the files
    */
   public ApprovalSheet read(String request, Path ownCopy) throws IOException, InterruptedException {
-    return verify(request, ownCopy.toAbsolutePath().toString());
+    return read(request, ownCopy, Set.of());
+  }
+
+  /**
+   * As {@link #read(String, Path)}, for a request that also signs text which no copy confirms.
+   *
+   * @param signedTexts the trusted comments of minisign and the descriptions of Authenticode that
+   *     the approver confirms
+   */
+  public ApprovalSheet read(String request, Path ownCopy, Set<String> signedTexts)
+      throws IOException, InterruptedException {
+    return verify(request, ownCopy.toAbsolutePath().toString(), signedTexts);
   }
 
   /**
@@ -177,9 +189,9 @@ public final class ApproverClient implements AutoCloseable {
     card.close();
   }
 
-  private ApprovalSheet verify(String request, String copy)
+  private ApprovalSheet verify(String request, String copy, Set<String> texts)
       throws IOException, InterruptedException {
-    DocumentCheck document = new DocumentCheck(copy, /* full= */ true);
+    DocumentCheck document = new DocumentCheck(copy, /* full= */ true).confirming(texts);
     return translating(
         () -> {
           Approver person = current();

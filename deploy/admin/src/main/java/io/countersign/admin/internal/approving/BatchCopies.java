@@ -1,5 +1,7 @@
 package io.countersign.admin.internal.approving;
 
+import java.util.LinkedHashMap;
+import java.util.Set;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.client.internal.formats.KeyFacts;
@@ -37,20 +39,22 @@ final class BatchCopies {
    */
   static Map<Integer, CopyComparison> confirm(
       Ring ring, Mandate batch, KeyFacts key, Path directory) throws IOException {
-    return confirm(ring, batch, key, directory, /* whole= */ false);
+    return confirm(ring, batch, key, directory, Set.of(), /* whole= */ false);
   }
 
   /**
+   * @param texts the signed texts that the approver has confirmed
    * @param whole true to count the wrong files first, and then name them all
    */
   static Map<Integer, CopyComparison> confirm(
-      Ring ring, Mandate batch, KeyFacts key, Path directory, boolean whole) throws IOException {
-    CopyPairing copies = new CopyPairing(directory);
+      Ring ring, Mandate batch, KeyFacts key, Path directory, Set<String> texts, boolean whole) throws IOException {
+    CopyPairing copies = new CopyPairing(directory, texts);
     copies.reserve(batch.entries());
     List<Batch.Entry> entries = ((Batch) batch.terms()).entries();
     Map<Integer, CopyComparison> confirmed = new HashMap<>();
     List<String> wrong = new ArrayList<>();
     List<String> unknown = new ArrayList<>();
+    Map<String, String> unconfirmed = new LinkedHashMap<>();
     for (int slot = 0; slot < entries.size(); slot++) {
       SigningRequest entry = batch.entries().get(slot);
       Optional<Octets> content = entries.get(slot).enclosed();
@@ -67,6 +71,8 @@ final class BatchCopies {
                     SafeText.line(found.copy().toString()),
                     label(slot, entry),
                     found.result().because()));
+      } else if (found != null && found.result().lacksOnlyText()) {
+        unconfirmed.putIfAbsent(found.result().detail(), label(slot, entry));
       } else if (found != null) {
         unknown.add("%s (%s)".formatted(label(slot, entry), found.result().detail()));
       } else if (FileClaim.needsCopy(entry) || !MandateReview.isShown(ring, batch, slot)) {
@@ -89,6 +95,11 @@ final class BatchCopies {
           Reason.LOCAL,
           "your copy cannot be compared with %s: ask the requester to send it as a request of its own"
               .formatted(some(unknown, whole)));
+    }
+    if (!unconfirmed.isEmpty()) {
+      List<String> lines = new ArrayList<>();
+      unconfirmed.forEach((detail, first) -> lines.add(first + ": " + detail));
+      throw DocumentCheck.unconfirmedText(some(lines, whole));
     }
     return confirmed;
   }

@@ -55,6 +55,7 @@ final class CopyPairing {
   }
 
   private final CopyIndex index;
+  private final Set<String> texts;
   private final Map<List<String>, Map<String, List<Path>>> byDigest = new HashMap<>();
 
   /** The copies that no entry has matched yet, by {@link #pairingKey}. */
@@ -67,6 +68,14 @@ final class CopyPairing {
   private int failedSearches;
 
   CopyPairing(Path directory) throws IOException {
+    this(directory, Set.of());
+  }
+
+  /**
+   * @param texts the signed texts that the approver has confirmed
+   */
+  CopyPairing(Path directory, Set<String> texts) throws IOException {
+    this.texts = texts;
     this.index = new CopyIndex(directory);
   }
 
@@ -215,7 +224,7 @@ final class CopyPairing {
     Map<Verdict, Compared> found = new EnumMap<>(Verdict.class);
     for (Iterator<Path> each = copies.iterator(); each.hasNext(); ) {
       Path copy = each.next();
-      Compared compared = new Compared(copy, CopyComparison.of(entry, key, content, copy));
+      Compared compared = new Compared(copy, CopyComparison.of(entry, key, content, copy, texts::contains));
       if (compared.matches() && compared.result().warnings().isEmpty()) {
         return Optional.of(compared);
       }

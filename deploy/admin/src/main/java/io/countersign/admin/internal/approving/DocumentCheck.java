@@ -1,5 +1,8 @@
 package io.countersign.admin.internal.approving;
 
+import java.util.stream.Collectors;
+import java.util.Collection;
+import java.util.Set;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.DocumentSource;
@@ -42,6 +45,7 @@ public final class DocumentCheck {
   private final String document;
   private final boolean full;
   private final boolean summarize;
+  private Set<String> texts = Set.of();
   private Optional<BatchSummary> batch = Optional.empty();
 
   /** Present once the own copy is known to be what the signed bytes were made from. */
@@ -69,9 +73,23 @@ public final class DocumentCheck {
     this.full = full;
   }
 
+  /** Returns a check for an approver who confirms these texts, if they are signed beside a copy. */
+  public DocumentCheck confirming(Collection<String> signedTexts) {
+    DocumentCheck check = new DocumentCheck(document, full, summarize);
+    check.texts = signedTexts.stream().map(text -> text.replace('\t', ' ')).collect(Collectors.toSet());
+    return check;
+  }
+
   /** Returns a check of another request against the same copies. */
   DocumentCheck again() {
-    return new DocumentCheck(document, full, summarize);
+    return confirming(texts);
+  }
+
+  static AdminException unconfirmedText(String findings) {
+    return new AdminException(
+        Reason.LOCAL,
+        findings
+            + ".\nNothing is signed, because verifiers would show that text as yours. If it is right, add --signed-text TEXT for each; if not, refuse the request");
   }
 
   /** Returns the directory of the own copies, if one is named. */
@@ -151,7 +169,10 @@ public final class DocumentCheck {
     if (content.isEmpty() && verified.enclosesDocument()) {
       content = Optional.of(person.content(verified));
     }
-    CopyComparison found = CopyComparison.of(asked, keyOf(person, asked), content, file);
+    CopyComparison found = CopyComparison.of(asked, keyOf(person, asked), content, file, texts::contains);
+    if (found.lacksOnlyText()) {
+      throw unconfirmedText(document + ": " + found.detail());
+    }
     if (found.verdict() == CopyComparison.Verdict.DIFFERS) {
       throw new AdminException(
           Reason.INTEGRITY,
@@ -290,6 +311,7 @@ public final class DocumentCheck {
                   mandate,
                   keyOf(person, request),
                   Path.of(document),
+                  texts,
                   full || summarize)
               : Map.of();
       seen = seenInBatch(person.ring(), mandate, confirmed);

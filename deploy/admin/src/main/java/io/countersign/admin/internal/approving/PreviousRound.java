@@ -47,7 +47,7 @@ final class PreviousRound {
     }
 
     boolean matches(Path copy) throws IOException {
-      return CopyComparison.of(request, key, content, copy).verdict()
+      return CopyComparison.of(request, key, content, copy, approvedEarlier -> true).verdict()
           == CopyComparison.Verdict.MATCHES;
     }
   }

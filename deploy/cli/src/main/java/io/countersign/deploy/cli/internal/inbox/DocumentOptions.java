@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.inbox;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.countersign.admin.internal.approving.DocumentCheck;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
@@ -19,6 +21,14 @@ final class DocumentOptions {
   private Optional<String> document = Optional.empty();
 
   @Option(
+      names = "--signed-text",
+      paramLabel = "TEXT",
+      description =
+          "With --document: confirm a trusted comment of minisign or a description of Authenticode,"
+              + " which your copy cannot. May be repeated.")
+  private List<String> texts = new ArrayList<>();
+
+  @Option(
       names = "--full",
       description =
           "Show long text, values and lists without cutting them, and each file of a release.")
@@ -30,7 +40,7 @@ final class DocumentOptions {
           ExitCode.LOCAL,
           "--document is empty, so nothing would be compared: name your copy, or leave the option out");
     }
-    return new DocumentCheck(document.orElse(""), full, isShort());
+    return new DocumentCheck(document.orElse(""), full, isShort()).confirming(texts);
   }
 
   /** Returns true if a person reads the output, and has not asked for all of it. */

@@ -1,5 +1,6 @@
 package io.countersign.deploy.node.internal.rebuilder;
 
+import io.countersign.client.internal.formats.SignedText;
 import io.countersign.agent.internal.Builds;
 import io.countersign.agent.internal.Builds.Finding;
 import io.countersign.agent.internal.Builds.State;
@@ -225,11 +226,6 @@ public final class BuildFolder {
         .contains(NamedFile.plain(request.name()))) {
       return differs(request, "the request has another name than its file");
     }
-    if (!prefix.isEmpty()
-        && !MinisignFormat.hasDefaultComment(
-            wanted.content().orElse(Octets.EMPTY).toByteArray(), file)) {
-      return unknown(file, "no build confirms a --trusted-comment, so leave it out");
-    }
     if (size != subject.size()) {
       return differs(request, "it has %d bytes, not %d".formatted(size, subject.size()));
     }
@@ -240,7 +236,10 @@ public final class BuildFolder {
     }
     SubjectCheck check = SubjectCheck.ofCopy(request, key, wanted.content(), file);
     return switch (check.verdict()) {
-      case CONFIRMED -> MATCH;
+      case CONFIRMED ->
+          SignedText.of(check.choices(), wanted.content(), file)
+              .map(own -> unknown(file, "no build confirms a --" + own.option() + ", so leave it out"))
+              .orElse(MATCH);
       case SAME_CONTENT, DIFFERS, FALSE_CLAIM -> differs(request, check.detail());
       case UNKNOWN -> unknown(file, check.detail());
     };

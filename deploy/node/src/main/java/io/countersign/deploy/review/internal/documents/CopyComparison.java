@@ -1,5 +1,7 @@
 package io.countersign.deploy.review.internal.documents;
 
+import java.util.function.Predicate;
+import io.countersign.client.internal.formats.SignedText;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.DocumentDigests;
 import io.countersign.client.internal.Prepared;
@@ -46,7 +48,7 @@ import java.util.stream.Stream;
  * @param warnings for a match, what is signed otherwise than the copy asks; for a difference, its
  *     reason, if one is known
  * @param choices for a match, the signed values that the requester chose
- * @param text for a match, the copy if it is a short text
+ * @param text for a match, the copy if it is a short text; otherwise any unconfirmed {@link SignedText}
  */
 public record CopyComparison(
     Verdict verdict,
@@ -63,6 +65,7 @@ public record CopyComparison(
   private static final String ONLY_A_PART =
       "; your copy confirms none of the other terms, so read them";
   private static final int HEAD_BYTES = 128;
+  private static final int LONGEST_TEXT = 1000;
 
   public enum Verdict {
     MATCHES,
@@ -75,12 +78,20 @@ public record CopyComparison(
     this(verdict, format, detail, warnings, Map.of(), Optional.empty());
   }
 
+  /** Compares for an approver who has confirmed no text. */
+  public static CopyComparison of(
+      SigningRequest request, KeyFacts key, Optional<Octets> content, Path copy)
+      throws IOException {
+    return of(request, key, content, copy, any -> false);
+  }
+
   /**
    * @param key the key that is asked to sign
    * @param content what the request encloses, already checked against its digest
+   * @param confirmed tests whether the approver has confirmed a {@link SignedText}
    */
   public static CopyComparison of(
-      SigningRequest request, KeyFacts key, Optional<Octets> content, Path copy)
+      SigningRequest request, KeyFacts key, Optional<Octets> content, Path copy, Predicate<String> confirmed)
       throws IOException {
     CopyComparison found = direct(request, key, content, copy);
     boolean mayBeRpmsign =
@@ -90,7 +101,7 @@ public record CopyComparison(
     try {
       return mayBeRpmsign
           ? withHeader(request, key, content, copy).orElse(found)
-          : found.withTextOf(copy).withCommentIn(content, copy);
+          : found.withTextOf(copy).withSignedText(content, copy, confirmed);
     } catch (FormatException damaged) {
       return differs(ANOTHER, SafeText.line(String.valueOf(damaged.getMessage())));
     }
@@ -103,13 +114,26 @@ public record CopyComparison(
         : this;
   }
 
-  /** Warns of a minisign comment that the requester wrote, since no copy confirms it. */
-  private CopyComparison withCommentIn(Optional<Octets> content, Path copy) {
-    return choices.equals(Prepared.COMMENT_PART)
-            && !MinisignFormat.hasDefaultComment(content.orElse(Octets.EMPTY).toByteArray(), copy)
-        ? warning(
-            "the trusted comment has other text than a time and your copy's name, and is signed too: read it")
-        : this;
+  /** Takes back a match if the requester's own text is signed too, and nobody has confirmed it. */
+  private CopyComparison withSignedText(Optional<Octets> content, Path copy, Predicate<String> confirmed) {
+    return SignedText.of(choices, content, copy)
+        .filter(own -> !confirmed.test(own.text()))
+        .map(
+            own ->
+                new CopyComparison(
+                    Verdict.UNKNOWN,
+                    "",
+                    "it is the signed file, but no copy confirms the %s \"%s\""
+                        .formatted(own.label(), SafeText.line(own.text(), LONGEST_TEXT)),
+                    List.of(),
+                    Map.of(),
+                    Optional.of(own.text())))
+        .orElse(this);
+  }
+
+  /** Returns true if the copy would match once the approver confirms the requester's text. */
+  public boolean lacksOnlyText() {
+    return verdict == Verdict.UNKNOWN && text.isPresent();
   }
 
   private static CopyComparison direct(

@@ -195,6 +195,9 @@ class CopyComparisonIT {
     expect(prepare("jar", RSA, jar).toBeSigned(), jar, MATCHES, "jar");
     if (size == SMALL) {
       expect(comment(minisign, secret(2)), file, DIFFERS, "");
+      for (String own : List.of("Release 9.9", "timestamp:1\tfile:app-9.9\thashed")) {
+        expect(comment(minisign.withState(Map.of(Prepared.COMMENT, own)), SECRET), file, UNKNOWN, "");
+      }
     }
   }
 
@@ -365,7 +368,8 @@ class CopyComparisonIT {
             new FileFormat("cms", RSA, chain, Map.of("no-attributes", "true")),
             new FileFormat("authenticode", RSA, chain, Map.of("description", "Größe")))) {
       ToBeSigned signed = new FormatSigning(format, rsa, binary, NOW).prepare().toBeSigned();
-      expect(signed, binary, MATCHES, format.name().equals("cms") ? "raw" : format.name());
+      boolean hasOwnText = format.name().equals("authenticode");
+      expect(signed, binary, hasOwnText ? UNKNOWN : MATCHES, hasOwnText ? "" : "raw");
       expect(signed, changed(binary, 1030), DIFFERS, "");
     }
   }

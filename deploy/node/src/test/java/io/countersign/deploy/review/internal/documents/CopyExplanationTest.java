@@ -167,18 +167,22 @@ class CopyExplanationTest {
   }
 
   @Test
-  void aTrustedCommentIsOneLineAndAnyButTheDefaultIsAWarning() throws Exception {
+  void aTrustedCommentIsOneLineAndAnyButTheDefaultMustBeConfirmed() throws Exception {
     String usual = "timestamp:1\tfile:copy\thashed";
 
     assertThat(withComment(usual + "\nrm -r ~").verdict()).isEqualTo(DIFFERS);
     assertThat(withComment(usual + "\n").verdict()).isEqualTo(DIFFERS);
     assertThat(withComment(usual).format()).isEqualTo("minisign");
     assertThat(withComment(usual).warnings()).isEmpty();
-    assertThat(withComment(usual + " and more").format()).isEqualTo("minisign");
-    assertThat(withComment(usual + " and more").because()).contains("trusted comment");
+
+    String other = "timestamp:1\tfile:app-9.9\thashed";
+    assertThat(withComment(other).verdict()).isEqualTo(CopyComparison.Verdict.UNKNOWN);
+    assertThat(withComment(other).detail()).contains("trusted comment", "file:app-9.9");
+    assertThat(withComment(other, "app-9.9").lacksOnlyText()).isTrue();
+    assertThat(withComment(other, "timestamp:1 file:app-9.9 hashed").format()).isEqualTo("minisign");
   }
 
-  private CopyComparison withComment(String comment) throws Exception {
+  private CopyComparison withComment(String comment, String... confirmed) throws Exception {
     byte[] secret = new byte[32];
     byte[] point = new byte[32];
     Ed25519.generatePublicKey(secret, 0, point, 0);
@@ -196,7 +200,8 @@ class CopyExplanationTest {
             "document", "trusted comment of copy", SignatureAlgorithm.ED25519, Octets.of(signed)),
         KeyFacts.of(key.publicKey(), Instant.EPOCH),
         Optional.of(Octets.of(signed)),
-        copy);
+        copy,
+        List.of(confirmed)::contains);
   }
 
   private CopyComparison withItself(Octets file) throws IOException {
