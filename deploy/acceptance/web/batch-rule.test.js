@@ -5,7 +5,6 @@ import { test } from 'node:test';
 import { PAGES } from './mock-ring.js';
 
 const { batchObjection, isComparable, isForFiles, mayBeHash } = await import(new URL('core/batch-rule.js', PAGES));
-const { hasOwnComment } = await import(new URL('core/copy.js', PAGES));
 
 function judge({ release, onlyRaw, entries: listed }) {
   const request = { name: release ? `release ${'ab'.repeat(16)} part 2 of 2` : 'batch' };
@@ -19,11 +18,3 @@ function judge({ release, onlyRaw, entries: listed }) {
 for (const one of JSON.parse(readFileSync(new URL('batch-rule.json', import.meta.url)))) {
   test(one.label, () => assert.equal(judge(one), one.verdict));
 }
-
-test('a trusted comment must be read unless it has only a time and the name of the file', () => {
-  const subject = { name: 'app', size: 1, sha256: '', format: 'minisign', parameters: { part: 'comment' } };
-  const isOwn = (comment) => hasOwnComment({ name: 'trusted comment of app', subject, content: Buffer.concat([Buffer.alloc(64, 0xff), Buffer.from(comment)]) }, subject);
-  assert.equal(isOwn('timestamp:1\tfile:app\thashed'), false);
-  assert.equal(isOwn('timestamp:1\tfile:other\thashed'), true);
-  assert.equal(isOwn('Release 2.4'), true);
-});

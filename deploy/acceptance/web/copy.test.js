@@ -8,7 +8,7 @@ import { copyIndex } from '../../../authorizing-agent/src/main/resources/io/coun
 import { cases, contentOf, frozen } from './copy-vectors.js';
 
 const blobs = new Map();
-const blobOf = (name) => blobs.get(name) ?? blobs.set(name, new Blob([contentOf(name)])).get(name);
+const blobOf = (name) => blobs.get(name) ?? blobs.set(name, new File([contentOf(name)], name)).get(name);
 const find = (file, format) => cases.find((one) => one.file === file && one.format === format && !one.wanted.subject);
 
 test('each format, key type and size gets the verdict of the terminal', async () => {
@@ -26,7 +26,7 @@ test('a dishonest requester gets a match only where the terminal gives one, and 
   assert.ok(attempts.cases.filter(({ truth }) => truth === 'false').length > 100);
   const wrong = [];
   for (const { wanted, file, label, truth, format } of attempts.cases) {
-    const found = await compareCopy(new Blob([attempts.contentOf(file)]), wanted);
+    const found = await compareCopy(new File([attempts.contentOf(file)], file), wanted);
     if (truth === (found.verdict === 'matches' ? 'false' : 'honest') || (found.format ?? '') !== format) wrong.push(`${label}, ${wanted.alg}: ${found.verdict}`);
   }
   assert.deepEqual(wrong, []);
@@ -42,14 +42,18 @@ test('a match says what else is signed', async () => {
   assert.deepEqual(await also('sshsig'), { namespace: 'file' });
 });
 
-test('a trusted comment of one’s own is recognised and shown', async () => {
+test('a trusted comment of one’s own matches only once it is confirmed', async () => {
   const { wanted } = cases.find((one) => one.file === 'text-300' && one.format === 'minisign' && one.wanted.size > 64 && !one.wanted.subject);
   const ending = (text) => {
     const content = new Uint8Array([...wanted.content.subarray(0, 64), ...new TextEncoder().encode(text)]);
     return { ...wanted, content, size: content.length, digest: createHash('sha512').update(content).digest('hex') };
   };
   const own = ending('Größe\tv2.4');
-  assert.deepEqual([(await compareCopy(blobOf('text-300'), own)).verdict, trustedComment(own.content)], ['matches', 'Größe v2.4']);
+  const asked = await compareCopy(blobOf('text-300'), own, { texts: new Set(['Größe']) });
+  assert.deepEqual([asked.verdict, asked.text, trustedComment(own.content)], ['unknown', 'Größe v2.4', 'Größe v2.4']);
+  assert.equal((await compareCopy(blobOf('text-300'), own, { texts: new Set([asked.text]) })).verdict, 'matches');
+  const renamed = new File([contentOf('text-300')], 'app-1.0');
+  assert.equal((await compareCopy(renamed, wanted)).verdict, 'unknown', 'the usual comment, but for a file of another name');
   assert.equal((await compareCopy(new Blob(['another']), ending('v2.4'))).verdict, 'differs');
   assert.equal((await compareCopy(blobOf('text-300'), ending('two\nlines'))).verdict, 'differs');
 });

@@ -1,7 +1,7 @@
 // Checks that a checksum list to be signed, such as SHA256SUMS, names only files that an earlier release (the previous round)
 // signed, as PreviousRound.java does. A requester can state any SHA-256 for a file, so a line counts only if the approver's own
 // copy has that hash, and yields the bytes that were signed then.
-import { compareCopy } from './copy.js';
+import { compareSigned } from './copy.js';
 import { hashFile } from './digest.js';
 import { copyIndex } from './pairing.js';
 
@@ -24,7 +24,7 @@ export function checksumLines(text) {
 /** Yields the files that match an entry. @param {File[]} files @param {Wanted[]} entries @param {Watch} watch */
 async function* matching(files, entries, watch) {
   const copiesOf = copyIndex(files);
-  for (const entry of entries) for (const file of copiesOf(entry)) if ((await compareCopy(file, entry, watch)).verdict === 'matches') yield file;
+  for (const entry of entries) for (const file of copiesOf(entry)) if ((await compareSigned(file, entry, watch)).verdict === 'matches') yield file;
 }
 
 /**

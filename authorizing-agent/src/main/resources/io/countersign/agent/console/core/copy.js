@@ -4,7 +4,7 @@ import { descriptionIn } from './authenticode.js';
 import { equal, fromBase64, fromBase64url, hex, latin1 } from './bytes.js';
 import { cmsParameters } from './cms.js';
 import { readAttributes } from './der.js';
-import { Unusable, textOf, trimmed, trustedComment } from './derive.js';
+import { Unusable, textOf, trimmed } from './derive.js';
 import { hashFile, isDocument } from './digest.js';
 import { CheckFailed, ifWellFormed } from './errors.js';
 import { bytesOf, sshStrings } from './fields.js';
@@ -24,15 +24,18 @@ import { FILE_PURPOSES, fileOf, isDirectory, isKeySignature, parseName, statedFi
  *   a verified request or batch entry, with its key in base64 and that key's OpenPGP fingerprints, or null if they are not to be checked;
  *   `onlyRaw` is true if the key is limited to raw formats
  * @typedef {{verdict: 'matches', format: string, parameters: Record<string, string>, confirmed?: boolean}
- *   | {verdict: 'differs', why?: string, rebuilt?: boolean} | {verdict: 'unknown', why: string}} Finding
+ *   | {verdict: 'differs', why?: string, rebuilt?: boolean} | {verdict: 'unknown', why: string, text?: string}} Finding
  *   `confirmed` is true if the request has a subject, and all of it but the name and directory holds for the file;
- *   `rebuilt` is true if the file gives the signed bytes, but only with a value that is refused
+ *   `rebuilt` is true if the file gives the signed bytes, but only with a value that is refused;
+ *   `text` is the requester's own, if the file would match once the approver confirms that
+ * @typedef {Watch & {texts?: Set<string>}} Comparing with the signed texts that the approver has confirmed
  */
 
 const LARGEST_ENCLOSED = 1 << 20;
 const LARGEST_KEY = 64 << 10;
 const LONGEST_NAME = 120;
 const HASH_BYTES = 64;
+const SIGNATURE_BYTES = 64;
 const KEY_LINE = /^[ \t]*(?:ssh|ecdsa|sk)-\S+[ \t]+(AAAA[\w+/=]+)/gm;
 /** The form of RFC 4716, which PuTTY writes. */
 const KEY_BLOCK = /^(AAAA[\w+/=\s]+)---- END SSH2 PUBLIC KEY/gm;
@@ -172,8 +175,11 @@ async function withSubject(file, wanted, subject, watch) {
   return holds ? { ...found, confirmed: named } : { verdict: 'differs', why: 'it gives the signed bytes, but the request states other details than it has' };
 }
 
-/** @param {Blob} file of any size @param {Wanted} wanted @param {Watch} [watch] @returns {Promise<Finding>} */
-export async function compareCopy(file, wanted, watch = {}) {
+/**
+ * Decides whether the signed bytes were made from a file, whatever text is signed beside it. An approval needs `compareCopy`.
+ * @param {Blob} file of any size @param {Wanted} wanted @param {Watch} [watch] @returns {Promise<Finding>}
+ */
+export async function compareSigned(file, wanted, watch = {}) {
   const { purpose, size, form, content } = wanted;
   const subject = statedFile(wanted);
   if (subject) {
@@ -194,11 +200,23 @@ export async function compareCopy(file, wanted, watch = {}) {
 }
 
 /**
- * Returns true if a match is a minisign comment with other text than a time and the file's name. No copy confirms such text.
- * @param {Wanted} wanted @param {{parameters: Record<string, string>}} match
+ * Returns text that the requester chose and that verifiers show as the signer's word, as SignedText.java does. No copy confirms it.
+ * @param {string} name of the copy @param {Wanted} wanted @param {Record<string, string>} parameters of the match
  */
-export const hasOwnComment = (wanted, { parameters }) => Boolean(parameters.part) &&
-  /^timestamp:\d{1,12} file:(.*) hashed$/.exec(trustedComment(wanted.content) ?? '')?.[1] !== fileOf(wanted).name;
+function signedText(name, { content }, { part, description }) {
+  if (!part) return description ? { label: 'description', text: description } : undefined;
+  const comment = new TextDecoder('utf-8', { ignoreBOM: true }).decode(content?.subarray(SIGNATURE_BYTES));
+  const isDefault = /^timestamp:\d{1,12}\tfile:(.*)\thashed$/.exec(comment)?.[1] === printable(name);
+  return isDefault ? undefined : { label: 'trusted comment', text: comment.replaceAll('\t', ' ') };
+}
+
+/** @param {File} file of any size @param {Wanted} wanted @param {Comparing} [comparing] @returns {Promise<Finding>} */
+export async function compareCopy(file, wanted, comparing = {}) {
+  const found = await compareSigned(file, wanted, comparing);
+  const own = found.verdict === 'matches' && signedText(file.name, wanted, found.parameters);
+  if (!own || comparing.texts?.has(own.text)) return found;
+  return { verdict: 'unknown', why: `it is the signed file, but no copy confirms the ${own.label}`, text: own.text };
+}
 
 /** Spells a file's name as a request does. @param {string} text */
 export const printable = (text) => (hasControls(text) ? Array.from(text, (one) => (hasControls(one) ? '?' : one)).join('') : text);

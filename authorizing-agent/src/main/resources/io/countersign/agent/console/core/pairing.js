@@ -94,9 +94,9 @@ async function bestOf(entry, copies, watch) {
 
 /**
  * Compares one batch. Returns a pair for each entry that has a copy, and the paths of the copies that a name does not tell apart.
- * @param {Wanted[]} entries @param {ReturnType<typeof copyIndex>} copiesOf @param {Watch} [watch]
+ * @param {Wanted[]} entries @param {ReturnType<typeof copyIndex>} copiesOf @param {import('./copy.js').Comparing} [comparing]
  */
-export async function pairCopies(entries, copiesOf, { signal, onProgress } = {}) {
+export async function pairCopies(entries, copiesOf, { signal, onProgress, texts } = {}) {
   /** @type {(Pair | undefined)[]} */
   const pairs = [];
   /** @type {Set<Copy>} */
@@ -104,7 +104,7 @@ export async function pairCopies(entries, copiesOf, { signal, onProgress } = {})
   /** The copies that are taken, by kind of signature. @type {Map<string, Set<Copy>>} */
   const taken = new Map();
   for (const [slot, entry] of entries.entries()) {
-    const watch = { signal, onProgress: (/** @type {number} */ part) => onProgress?.((slot + part) / entries.length) };
+    const watch = { signal, texts, onProgress: (/** @type {number} */ part) => onProgress?.((slot + part) / entries.length) };
     const named = copiesOf(entry);
     if (named.length > 1) {
       for (const copy of named) if (!hashes.has(copy)) hashes.set(copy, await hashFile(copy, 'SHA-256', watch));
@@ -121,7 +121,7 @@ export async function pairCopies(entries, copiesOf, { signal, onProgress } = {})
   for (const [slot, entry] of entries.entries()) {
     const [named, used] = [copiesOf(entry), taken.get(kindOf(entry))];
     if (pairs[slot]?.finding.verdict === 'matches' || !used || named.some((copy) => !used.has(copy))) continue;
-    const pair = pairs[slot] = await bestOf(entry, named, { signal });
+    const pair = pairs[slot] = await bestOf(entry, named, { signal, texts });
     if (pair?.copy && pair.finding.verdict === 'matches') ambiguous.add(pair.copy);
   }
   return { pairs, ambiguous: [...ambiguous].map(placeOf) };

@@ -1,7 +1,6 @@
 // Lists the entries of batches, and compares each with the approver's own copy of the file. A batch is one request for several
 // documents, its entries. Those that need attention are all listed, and the rest is folded.
 import { isComparable, mayBeHash } from '../core/batch-rule.js';
-import { hasOwnComment } from '../core/copy.js';
 import { FORMATS } from '../core/formats.js';
 import { copyIndex, grouped, hasSignedPath, omittedCopies, pairCopies, withChoice } from '../core/pairing.js';
 import { seenOf, weakest } from '../core/seen.js';
@@ -28,7 +27,7 @@ const NAMED_IN_VERDICT = 5;
  * @param {Row} row
  */
 const needsReading = ({ entry, finding, notable }) => finding?.verdict === 'matches' &&
-  (!FILE_PURPOSES.includes(entry.purpose) || mayBeHash(entry, finding) || hasOwnComment(entry, finding) ||
+  (!FILE_PURPOSES.includes(entry.purpose) || mayBeHash(entry, finding) ||
     (notable && (FORMATS[finding.format]?.group === 'raw' || 'attributes' in finding.parameters)));
 
 /** @param {Row} row */
@@ -45,13 +44,16 @@ function names(rows) {
  * @param {string} id @param {Row[]} rows @param {string[]} omitted the paths of the copies that no entry names @returns {Result}
  */
 function resultOf(id, rows, omitted) {
-  const [same, other, open, without] = ['matches', 'differs', 'unknown', undefined].map((verdict) => rows.filter(({ finding }) => finding?.verdict === verdict));
+  const [same, other, unknown, without] = ['matches', 'differs', 'unknown', undefined].map((verdict) => rows.filter(({ finding }) => finding?.verdict === verdict));
   if (other.length) return { match: 'differs', message: notice('bad', 'Not all copies match', 'These differ: ', names(other)) };
+  const textOf = (/** @type {Row} */ { finding }) => (finding?.verdict === 'unknown' ? finding.text : undefined);
+  const open = unknown.filter((row) => !textOf(row));
   const noFiles = new Set(rows.filter(({ entry, forFiles, finding }) => !isComparable(entry, forFiles, finding?.verdict === 'matches' ? finding.format : undefined)));
   const hashes = same.filter(({ entry, finding }) => finding?.verdict === 'matches' && mayBeHash(entry, finding));
   const missing = without.filter((row) => !noFiles.has(row));
   return {
-    match: missing.length || open.length || noFiles.size || hashes.length ? 'incomplete' : same.length ? 'matches' : 'none',
+    texts: [...new Set(unknown.flatMap((row) => textOf(row) ?? []))],
+    match: missing.length || unknown.length || noFiles.size || hashes.length ? 'incomplete' : same.length ? 'matches' : 'none',
     message: notice(rows.some(isException) ? 'warn' : 'ok', `Your copies match ${same.length.toLocaleString('en')} of ${rows.length.toLocaleString('en')} entries`,
       same.some(isException) && h('div', {}, 'A match does not settle these, so read them: ', names(same.filter(isException))),
       missing.length > 0 && h('div', {}, 'Add your copies of ', names(missing)),
@@ -127,13 +129,13 @@ export function batchList(id, batches, onShown) {
   }
 
   /** Compares the files, and those chosen earlier. @type {Compare} */
-  async function compare(files, { signal, onProgress }) {
+  async function compare(files, { signal, onProgress, texts }) {
     compared = false;
     const all = withChoice(copies, files);
     const copiesOf = copyIndex(all);
     const found = [];
     for (const [at, { entries }] of batches.entries()) {
-      found.push(await pairCopies(entries, copiesOf, { signal, onProgress: (part) => onProgress?.(Math.floor(100 * (at + part) / batches.length) / 100) }));
+      found.push(await pairCopies(entries, copiesOf, { signal, texts, onProgress: (part) => onProgress?.(Math.floor(100 * (at + part) / batches.length) / 100) }));
     }
     signal?.throwIfAborted();
     record(all, found);

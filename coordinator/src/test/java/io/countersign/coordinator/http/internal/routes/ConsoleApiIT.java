@@ -116,6 +116,15 @@ class ConsoleApiIT {
   }
 
   @Test
+  void aNameThatTheRingNeverHadIsNotAnsweredWithAnEmptyList() throws Exception {
+    for (String filter : List.of("key", "requester", "approver")) {
+      var answer = api.send("/v1/requests/history?" + filter + "=pakages", "", "");
+      assertThat(answer.statusCode()).isEqualTo(400);
+      assertThat(answer.body()).contains("never had the " + filter + " 'pakages'");
+    }
+  }
+
+  @Test
   void eachCallerSearchesOnlyWhatTheyMaySee() throws Exception {
     String id = api.submit().id().hex();
     String search = "/history?state=open&text=DOCUMENT.txt+" + id.substring(0, 12);

@@ -1,5 +1,7 @@
 package io.countersign.client.internal.formats;
 
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
+import java.nio.charset.StandardCharsets;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -30,7 +32,9 @@ public record SignedText(String option, String text) {
   public static Optional<SignedText> of(Map<String, String> choices, Optional<Octets> content, Path copy) {
     byte[] signed = content.orElse(Octets.EMPTY).toByteArray();
     if (choices.equals(Prepared.COMMENT_PART) && !MinisignFormat.hasDefaultComment(signed, copy)) {
-      return Optional.of(new SignedText(Prepared.COMMENT, MinisignFormat.commentIn(signed)));
+      int start = Math.min(Ed25519Keys.SIGNATURE_BYTES, signed.length);
+      String comment = new String(signed, start, signed.length - start, StandardCharsets.UTF_8);
+      return Optional.of(new SignedText(Prepared.COMMENT, comment));
     }
     return Optional.ofNullable(choices.get(DESCRIPTION))
         .filter(text -> !text.isEmpty())
