@@ -2,7 +2,6 @@ package io.countersign.admin;
 
 import static io.countersign.admin.Failures.translating;
 
-import java.util.Set;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.approving.Approver;
 import io.countersign.admin.internal.approving.Decision;
@@ -22,6 +21,7 @@ import java.nio.file.Path;
 import java.security.PublicKey;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An approver's client, with the checks of {@code countersign approve}. It needs a card and the

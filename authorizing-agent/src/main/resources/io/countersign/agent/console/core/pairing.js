@@ -72,7 +72,7 @@ function kindOf(entry) {
 
 /**
  * Returns the best result among some files. Those with the stated hash come first, so that many files of one name stay cheap.
- * @param {Wanted} entry @param {Copy[]} copies @param {Watch} watch @returns {Promise<Pair | undefined>}
+ * @param {Wanted} entry @param {Copy[]} copies @param {import('./copy.js').Comparing} watch @returns {Promise<Pair | undefined>}
  */
 async function bestOf(entry, copies, watch) {
   const { sha256, format, parameters: { directory = '.' } } = fileOf(entry);

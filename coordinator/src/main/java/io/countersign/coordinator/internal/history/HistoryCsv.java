@@ -1,14 +1,14 @@
 package io.countersign.coordinator.internal.history;
 
-import io.countersign.protocol.internal.subject.SignedPath;
-import io.countersign.protocol.internal.subject.NamedFile;
-import java.util.Objects;
-import java.util.Map;
 import io.countersign.coordinator.internal.history.HistoryEntry.Decision;
 import io.countersign.protocol.evidence.Seen;
 import io.countersign.protocol.evidence.internal.oidc.JobFacts;
+import io.countersign.protocol.internal.subject.NamedFile;
+import io.countersign.protocol.internal.subject.SignedPath;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;

@@ -35,13 +35,17 @@ public final class HistoryPager {
   /** The requests that a caller may see. */
   public static final class Sight {
     /** Of a console's node. */
-    public static final Sight ALL = new Sight(List.of(), Optional.empty(), (key, requester) -> true);
+    public static final Sight ALL =
+        new Sight(List.of(), Optional.empty(), (key, requester) -> true);
 
     private final List<Terms.AnyOf> terms;
     private final Optional<List<String>> onlyKeys;
     private final BiPredicate<String, String> sees;
 
-    private Sight(List<Terms.AnyOf> terms, Optional<List<String>> onlyKeys, BiPredicate<String, String> sees) {
+    private Sight(
+        List<Terms.AnyOf> terms,
+        Optional<List<String>> onlyKeys,
+        BiPredicate<String, String> sees) {
       this.terms = terms;
       this.onlyKeys = onlyKeys;
       this.sees = sees;
@@ -53,7 +57,8 @@ public final class HistoryPager {
     }
 
     /**
-     * Refuses a search for a key that the caller cannot see, which would seem to have signed nothing.
+     * Refuses a search for a key that the caller cannot see, which would seem to have signed
+     * nothing.
      *
      * @param key empty for all that can be seen
      * @throws IllegalArgumentException that lists those keys
@@ -78,7 +83,9 @@ public final class HistoryPager {
      */
     public static Sight ofKeys(List<String> keys, BiPredicate<String, String> sees) {
       return new Sight(
-          List.of(Terms.field("key", keys)), Optional.of(keys), sees.and((key, requester) -> keys.contains(key)));
+          List.of(Terms.field("key", keys)),
+          Optional.of(keys),
+          sees.and((key, requester) -> keys.contains(key)));
     }
   }
 

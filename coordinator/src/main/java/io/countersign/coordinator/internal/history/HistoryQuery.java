@@ -1,9 +1,9 @@
 package io.countersign.coordinator.internal.history;
 
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.evidence.Ring;
 import io.countersign.coordinator.RequestView;
 import io.countersign.protocol.evidence.Name;
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;

@@ -141,7 +141,8 @@ class AssessmentIT {
     var proposing = new AccessPolicy.Requester(TestRing.REQUESTER, "cy", List.of("swa"));
     people.take(ring, RingChange.of(ring).policy(policy -> policy.with(proposing)));
     assertThat(commands(with("requester-orphaned").get(0)))
-        .containsExactly("member revoke operator", "member rights operator --person PERSON --key KEYS");
+        .containsExactly(
+            "member revoke operator", "member rights operator --person PERSON --key KEYS");
 
     people.take(ring, TestPeople.link(ring, "bo"));
     assertThat(with("requester-orphaned")).isEmpty();

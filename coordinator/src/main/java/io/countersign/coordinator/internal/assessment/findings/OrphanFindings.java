@@ -1,12 +1,12 @@
 package io.countersign.coordinator.internal.assessment.findings;
 
-import io.countersign.protocol.evidence.Role;
-import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
+import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.RingRecord;
+import io.countersign.protocol.evidence.Role;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -58,8 +58,11 @@ public final class OrphanFindings {
         FindingCause.REQUESTER_ORPHANED,
         subject,
         Finding.State.NEEDS_STEP,
-        "can sign nothing but still propose changes, although it is linked to the revoked person " + person,
-        Step.byHand("add a requester with the key swa: see 'countersign member add-requester --help'").onlyIf(keeps),
+        "can sign nothing but still propose changes, although it is linked to the revoked person "
+            + person,
+        Step.byHand(
+                "unless another requester has the key swa, add one: see 'countersign member add-requester --help'")
+            .onlyIf(keeps),
         Step.run("member", "revoke", requester).administered().onlyIf(keeps),
         Step.run("member", "rights", requester, "--person", "PERSON", "--key", "KEYS")
             .administered()

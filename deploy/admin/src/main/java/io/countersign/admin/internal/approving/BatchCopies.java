@@ -1,7 +1,5 @@
 package io.countersign.admin.internal.approving;
 
-import java.util.LinkedHashMap;
-import java.util.Set;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.client.internal.formats.KeyFacts;
@@ -21,9 +19,11 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** The comparison of the entries of a batch with the approver's files below a directory. */
 final class BatchCopies {
@@ -47,7 +47,8 @@ final class BatchCopies {
    * @param whole true to count the wrong files first, and then name them all
    */
   static Map<Integer, CopyComparison> confirm(
-      Ring ring, Mandate batch, KeyFacts key, Path directory, Set<String> texts, boolean whole) throws IOException {
+      Ring ring, Mandate batch, KeyFacts key, Path directory, Set<String> texts, boolean whole)
+      throws IOException {
     CopyPairing copies = new CopyPairing(directory, texts);
     copies.reserve(batch.entries());
     List<Batch.Entry> entries = ((Batch) batch.terms()).entries();

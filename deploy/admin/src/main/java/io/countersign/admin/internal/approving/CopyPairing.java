@@ -224,7 +224,8 @@ final class CopyPairing {
     Map<Verdict, Compared> found = new EnumMap<>(Verdict.class);
     for (Iterator<Path> each = copies.iterator(); each.hasNext(); ) {
       Path copy = each.next();
-      Compared compared = new Compared(copy, CopyComparison.of(entry, key, content, copy, texts::contains));
+      Compared compared =
+          new Compared(copy, CopyComparison.of(entry, key, content, copy, texts::contains));
       if (compared.matches() && compared.result().warnings().isEmpty()) {
         return Optional.of(compared);
       }

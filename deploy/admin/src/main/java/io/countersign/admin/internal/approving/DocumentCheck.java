@@ -1,8 +1,5 @@
 package io.countersign.admin.internal.approving;
 
-import java.util.stream.Collectors;
-import java.util.Collection;
-import java.util.Set;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.internal.file.DocumentSource;
@@ -30,9 +27,12 @@ import io.countersign.protocol.wire.Wire;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The verification and review of one request's document: the enclosed one, or the approver's own
@@ -76,7 +76,8 @@ public final class DocumentCheck {
   /** Returns a check for an approver who confirms these texts, if they are signed beside a copy. */
   public DocumentCheck confirming(Collection<String> signedTexts) {
     DocumentCheck check = new DocumentCheck(document, full, summarize);
-    check.texts = signedTexts.stream().map(text -> text.replace('\t', ' ')).collect(Collectors.toSet());
+    check.texts =
+        signedTexts.stream().map(text -> text.replace('\t', ' ')).collect(Collectors.toSet());
     return check;
   }
 
@@ -169,7 +170,8 @@ public final class DocumentCheck {
     if (content.isEmpty() && verified.enclosesDocument()) {
       content = Optional.of(person.content(verified));
     }
-    CopyComparison found = CopyComparison.of(asked, keyOf(person, asked), content, file, texts::contains);
+    CopyComparison found =
+        CopyComparison.of(asked, keyOf(person, asked), content, file, texts::contains);
     if (found.lacksOnlyText()) {
       throw unconfirmedText(document + ": " + found.detail());
     }

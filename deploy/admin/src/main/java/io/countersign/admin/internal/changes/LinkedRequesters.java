@@ -7,8 +7,6 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
-import io.countersign.coordinator.internal.survival.Proposers;
-import io.countersign.coordinator.internal.survival.SurvivalEvidence;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -18,8 +16,9 @@ import java.util.function.Predicate;
  * Ends the requesters of the people whom a change revokes, in the same record: whoever leaves may
  * still have their keys, and could go on signing under their grants.
  *
- * <p>This never stands in the way of the revocation. A requester that the ring needs for its next
- * change keeps only the right to propose one, and is left alone if the record cannot do that either.
+ * <p>This never stands in the way of the revocation. The proposer, or a requester that the ring
+ * needs for its next change, keeps only the right to propose one, and is left alone if the record
+ * cannot do that either.
  *
  * @param proposer the requester or person who asks for the change
  */
@@ -54,7 +53,7 @@ public record LinkedRequesters(Ring ring, String proposer, Instant now) {
         .map(
             rights ->
                 rights.keys().equals(ONLY_CHANGES)
-                    ? "The ring needs %1$s, the requester of %2$s, for its next change. Its grants end, and it can then only propose changes. Add another with 'countersign member add-requester', and revoke %1$s from there."
+                    ? "%1$s, the requester of %2$s, is still needed to change the ring. Its grants end, and it can then only propose changes. Revoke it from another requester, which 'countersign member add-requester' adds."
                         .formatted(rights.name(), rights.person())
                     : "This record cannot also end %1$s, the requester of %2$s. Once it is active, run 'countersign member revoke %2$s' again."
                         .formatted(rights.name(), rights.person()))
@@ -81,12 +80,9 @@ public record LinkedRequesters(Ring ring, String proposer, Instant now) {
     if (allowed(change).filter(after -> isRevoked(rights.name(), after)).isPresent()) {
       return Optional.of(change);
     }
-    RingChange wider = change.copy().revoke(rights.name());
-    // Coordinators hold back a record that leaves nobody who is known to be able to propose.
-    SurvivalEvidence best = SurvivalEvidence.NONE.with(any -> true, SurvivalEvidence.Sign.SHOWN);
-    return allowed(wider)
-        .filter(after -> Proposers.risk(ring, after, proposer, best).isEmpty())
-        .map(after -> wider);
+    // A revoked proposer would be cut off before the devices have confirmed the record.
+    return Optional.of(change.copy().revoke(rights.name()))
+        .filter(wider -> !rights.name().equals(proposer) && allowed(wider).isPresent());
   }
 
   private Optional<RingChange> restricted(RingChange change, AccessPolicy.Requester rights) {
@@ -97,7 +93,8 @@ public record LinkedRequesters(Ring ring, String proposer, Instant now) {
             .policy(
                 policy ->
                     policy.with(
-                        new AccessPolicy.Requester(rights.name(), rights.person(), keys, rights.oidc())));
+                        new AccessPolicy.Requester(
+                            rights.name(), rights.person(), keys, rights.oidc())));
     return allowed(wider).map(after -> wider);
   }
 

@@ -343,7 +343,9 @@ public final class RingUpdater implements AutoCloseable {
       RingChange made = change.of(ring());
       return made.changesNothing()
           ? format.bareUpgrade()
-          : Optional.of(SafeDefaults.survivable(linkedRequesters().endOfLeavers(made), ring(), clock.instant()));
+          : Optional.of(
+              SafeDefaults.survivable(
+                  linkedRequesters().endOfLeavers(made), ring(), clock.instant()));
     } catch (EvidenceException e) {
       throw new AdminException(Reason.REFUSED, String.valueOf(e.getMessage()));
     }

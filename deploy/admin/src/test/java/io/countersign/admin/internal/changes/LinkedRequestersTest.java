@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.countersign.admin.internal.changes.policy.ApproverChanges;
 import io.countersign.admin.internal.changes.policy.Changes;
+import io.countersign.admin.internal.changes.policy.PolicyChanges;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
-import io.countersign.admin.internal.changes.policy.PolicyChanges;
 import io.countersign.protocol.testing.TestPeople;
 import io.countersign.protocol.testing.TestRing;
 import java.time.Instant;
@@ -64,7 +64,10 @@ class LinkedRequestersTest {
     link(LAPTOP, "cy", TestRing.MAIN);
     link(OPERATOR, "cy", TestRing.MAIN, RingRecord.SWA);
 
-    assertThat(apply(Changes.revoke(ring, "cy"))).singleElement().asString().contains(OPERATOR, "add-requester");
+    assertThat(apply(Changes.revoke(ring, "cy")))
+        .singleElement()
+        .asString()
+        .contains(OPERATOR, "add-requester");
 
     assertThat(Changes.revoked(ring)).contains("cy", LAPTOP).doesNotContain(OPERATOR);
     assertThat(keysOf(OPERATOR)).containsExactly(RingRecord.SWA);
@@ -77,7 +80,10 @@ class LinkedRequestersTest {
     link(OPERATOR, "cy", TestRing.MAIN, RingRecord.SWA);
     people.take(ring, PolicyChanges.quorum(ring, TestRing.MAIN, 4, List.of()));
 
-    assertThat(apply(Changes.revoke(ring, "cy"))).singleElement().asString().contains("member revoke cy");
+    assertThat(apply(Changes.revoke(ring, "cy")))
+        .singleElement()
+        .asString()
+        .contains("member revoke cy");
     assertThat(Changes.revoked(ring)).contains("cy");
 
     people.take(ring, requesters.end(Changes.revoke(ring, "cy"), "cy"::equals));

@@ -1,10 +1,10 @@
 package io.countersign.client.internal.formats;
 
-import io.countersign.protocol.internal.ed25519.Ed25519Keys;
-import java.nio.charset.StandardCharsets;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.minisign.MinisignFormat;
+import io.countersign.protocol.internal.ed25519.Ed25519Keys;
 import io.countersign.protocol.thresholdrsa.Octets;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -29,7 +29,8 @@ public record SignedText(String option, String text) {
    * @param choices as in {@link SubjectCheck}
    * @param content what the request encloses
    */
-  public static Optional<SignedText> of(Map<String, String> choices, Optional<Octets> content, Path copy) {
+  public static Optional<SignedText> of(
+      Map<String, String> choices, Optional<Octets> content, Path copy) {
     byte[] signed = content.orElse(Octets.EMPTY).toByteArray();
     if (choices.equals(Prepared.COMMENT_PART) && !MinisignFormat.hasDefaultComment(signed, copy)) {
       int start = Math.min(Ed25519Keys.SIGNATURE_BYTES, signed.length);

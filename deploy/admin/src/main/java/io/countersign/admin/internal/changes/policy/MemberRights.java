@@ -1,9 +1,9 @@
 package io.countersign.admin.internal.changes.policy;
 
-import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.admin.internal.changes.ChangeResult;
 import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.session.DelegationIds;
+import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.findings.OrphanFindings;
 import io.countersign.coordinator.internal.delegation.DelegationView;
 import io.countersign.protocol.evidence.Ring;
@@ -17,8 +17,8 @@ public final class MemberRights {
   private MemberRights() {}
 
   /**
-   * Revokes a party, or an approver with their requesters. It is done once no key could sign without
-   * the revocation.
+   * Revokes a party, or an approver with their requesters. It is done once no key could sign
+   * without the revocation.
    */
   public static ChangeResult revoke(RingUpdater updater, String name)
       throws IOException, InterruptedException {

@@ -29,6 +29,7 @@ import java.util.stream.Collectors;
  * @param after where an earlier search stopped, or empty
  */
 public record RequestSearch(HistoryQuery query, long most, String after, Listener listener) {
+  private static final int BAD_REQUEST = 400;
   private static final int NOT_FOUND = 404;
   private static final int TRIES = 12;
   private static final Duration PAUSE = Duration.ofSeconds(5);
@@ -69,6 +70,9 @@ public record RequestSearch(HistoryQuery query, long most, String after, Listene
         if (e.status() == NOT_FOUND) {
           throw new AdminException(
               Reason.REMOTE, "the coordinator keeps no history of requests: upgrade it");
+        }
+        if (e.status() == BAD_REQUEST) {
+          throw new AdminException(Reason.LOCAL, String.valueOf(e.getMessage()));
         }
         if (tries == TRIES || !e.code().equals("busy")) {
           throw e;

@@ -1,11 +1,11 @@
 package io.countersign.deploy.cli.internal.inbox;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.countersign.admin.internal.approving.DocumentCheck;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.terminal.Confirmation;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 

@@ -70,7 +70,7 @@ public final class UpdateCommand implements Callable<Integer> {
         new MachineUpdate(
                 () -> from.map(this::source),
                 new UpdateLimits(wait, startWithin, force),
-                confirmation.listener(options.isNonInteractive()))
+                confirmation.advisory(options.isNonInteractive()))
             .run(options.existing(), options.ring());
     Software.Build build = result.build();
     if (options.json()) {

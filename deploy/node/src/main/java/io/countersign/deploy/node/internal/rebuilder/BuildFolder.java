@@ -1,6 +1,5 @@
 package io.countersign.deploy.node.internal.rebuilder;
 
-import io.countersign.client.internal.formats.SignedText;
 import io.countersign.agent.internal.Builds;
 import io.countersign.agent.internal.Builds.Finding;
 import io.countersign.agent.internal.Builds.State;
@@ -9,8 +8,8 @@ import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.DetachedSignatures;
 import io.countersign.client.internal.formats.ForeignTrailer;
 import io.countersign.client.internal.formats.KeyFacts;
+import io.countersign.client.internal.formats.SignedText;
 import io.countersign.client.internal.formats.SubjectCheck;
-import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.coordinator.internal.assessment.BuildDifference;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.FileSubject;
@@ -238,7 +237,9 @@ public final class BuildFolder {
     return switch (check.verdict()) {
       case CONFIRMED ->
           SignedText.of(check.choices(), wanted.content(), file)
-              .map(own -> unknown(file, "no build confirms a --" + own.option() + ", so leave it out"))
+              .map(
+                  own ->
+                      unknown(file, "no build confirms a --" + own.option() + ", so leave it out"))
               .orElse(MATCH);
       case SAME_CONTENT, DIFFERS, FALSE_CLAIM -> differs(request, check.detail());
       case UNKNOWN -> unknown(file, check.detail());

@@ -1,16 +1,13 @@
 package io.countersign.deploy.review.internal.documents;
 
-import java.util.function.Predicate;
-import io.countersign.client.internal.formats.SignedText;
 import io.countersign.client.FormatException;
 import io.countersign.client.internal.DocumentDigests;
-import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.format.FormatText;
 import io.countersign.client.internal.format.Terms;
 import io.countersign.client.internal.formats.ForeignTrailer;
 import io.countersign.client.internal.formats.KeyFacts;
+import io.countersign.client.internal.formats.SignedText;
 import io.countersign.client.internal.formats.SubjectCheck;
-import io.countersign.client.internal.minisign.MinisignFormat;
 import io.countersign.client.internal.openpgp.KeyCertification;
 import io.countersign.client.internal.openpgp.KeySignature;
 import io.countersign.client.internal.rpm.RpmPackage;
@@ -37,6 +34,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -48,7 +46,8 @@ import java.util.stream.Stream;
  * @param warnings for a match, what is signed otherwise than the copy asks; for a difference, its
  *     reason, if one is known
  * @param choices for a match, the signed values that the requester chose
- * @param text for a match, the copy if it is a short text; otherwise any unconfirmed {@link SignedText}
+ * @param text for a match, the copy if it is a short text; otherwise any unconfirmed {@link
+ *     SignedText}
  */
 public record CopyComparison(
     Verdict verdict,
@@ -91,7 +90,11 @@ public record CopyComparison(
    * @param confirmed tests whether the approver has confirmed a {@link SignedText}
    */
   public static CopyComparison of(
-      SigningRequest request, KeyFacts key, Optional<Octets> content, Path copy, Predicate<String> confirmed)
+      SigningRequest request,
+      KeyFacts key,
+      Optional<Octets> content,
+      Path copy,
+      Predicate<String> confirmed)
       throws IOException {
     CopyComparison found = direct(request, key, content, copy);
     boolean mayBeRpmsign =
@@ -115,7 +118,8 @@ public record CopyComparison(
   }
 
   /** Takes back a match if the requester's own text is signed too, and nobody has confirmed it. */
-  private CopyComparison withSignedText(Optional<Octets> content, Path copy, Predicate<String> confirmed) {
+  private CopyComparison withSignedText(
+      Optional<Octets> content, Path copy, Predicate<String> confirmed) {
     return SignedText.of(choices, content, copy)
         .filter(own -> !confirmed.test(own.text()))
         .map(

@@ -196,7 +196,8 @@ class CopyComparisonIT {
     if (size == SMALL) {
       expect(comment(minisign, secret(2)), file, DIFFERS, "");
       for (String own : List.of("Release 9.9", "timestamp:1\tfile:app-9.9\thashed")) {
-        expect(comment(minisign.withState(Map.of(Prepared.COMMENT, own)), SECRET), file, UNKNOWN, "");
+        expect(
+            comment(minisign.withState(Map.of(Prepared.COMMENT, own)), SECRET), file, UNKNOWN, "");
       }
     }
   }

@@ -179,7 +179,8 @@ class CopyExplanationTest {
     assertThat(withComment(other).verdict()).isEqualTo(CopyComparison.Verdict.UNKNOWN);
     assertThat(withComment(other).detail()).contains("trusted comment", "file:app-9.9");
     assertThat(withComment(other, "app-9.9").lacksOnlyText()).isTrue();
-    assertThat(withComment(other, "timestamp:1 file:app-9.9 hashed").format()).isEqualTo("minisign");
+    assertThat(withComment(other, "timestamp:1 file:app-9.9 hashed").format())
+        .isEqualTo("minisign");
   }
 
   private CopyComparison withComment(String comment, String... confirmed) throws Exception {
