@@ -24,9 +24,6 @@ interface CaRing {
   /** Returns the limits that the devices enforce for a key. */
   AccessPolicy.Limits limits(String key);
 
-  /** Returns the version of the ring's records. */
-  int recordVersion();
-
   /** Returns true if the ring has people among its approvers. */
   boolean hasPeople();
 

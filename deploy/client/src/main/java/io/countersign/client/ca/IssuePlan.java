@@ -71,16 +71,9 @@ record IssuePlan(
         database.key(), profile.name() + " certificate for " + subject, "x509", content, Map.of());
   }
 
-  /**
-   * Scripts for rings of earlier releases may rely on an intermediate that certifies any address.
-   */
+  /** Constraints on DNS names alone would let an intermediate certify any IP address. */
   private CertificateProfile closingAddresses(CertificateProfile given, Consumer<String> notes) {
     if (!PermittedNames.of(given.options().permittedDomains()).leavesAddressesOpen()) {
-      return given;
-    }
-    if (!Feature.SAFE_DEFAULTS.in(ring.recordVersion())) {
-      notes.accept(
-          "warning: the intermediate can certify any IP address: add --permit-ip none, or the ranges that it needs");
       return given;
     }
     notes.accept("the intermediate can certify no IP address; --permit-ip allows a range");

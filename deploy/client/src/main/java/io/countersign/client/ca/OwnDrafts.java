@@ -69,11 +69,6 @@ final class OwnDrafts implements Drafts {
     }
 
     @Override
-    public int recordVersion() {
-      return ring.formatVersion();
-    }
-
-    @Override
     public boolean hasPeople() {
       return !ring.policy().people().isEmpty();
     }

@@ -52,11 +52,6 @@ record RemoteRing(RingAccess access) implements CaRing {
   }
 
   @Override
-  public int recordVersion() {
-    return access.ring().formatVersion();
-  }
-
-  @Override
   public boolean hasPeople() {
     return !access.ring().policy().people().isEmpty();
   }

@@ -776,15 +776,12 @@ class CertificateAuthorityIT {
   }
 
   @Test
-  void permittedDomainsExcludeIpAddressesFromRecordVersion5() {
+  void permittedDomainsExcludeIpAddresses() {
     CertificateOptions options = INTERMEDIATE.withPermittedDomains(List.of("example.com"));
-    for (int version : List.of(4, 5)) {
-      ring.recordVersion = version;
       Constraints constraints =
           Constraints.of(done(ca.issue(KEY.withSubject("CN=Sub"), options)).get(0));
-      assertThat(constraints.allow(Names.alternative("IP:192.0.2.1"))).isEqualTo(version == 4);
+      assertThat(constraints.allow(Names.alternative("IP:192.0.2.1"))).isFalse();
       assertThat(constraints.allow(Names.alternative("DNS:example.org"))).isFalse();
-    }
   }
 
   @Test

@@ -32,7 +32,6 @@ final class FakeRing implements CaRing {
   /** Answers by path. */
   final TreeMap<String, Object> stored = new TreeMap<>();
 
-  int recordVersion = 4;
   boolean hasDatabase = true;
 
   /** Serial numbers, in hexadecimal, whose entries the database cannot read. */
@@ -78,11 +77,6 @@ final class FakeRing implements CaRing {
   @Override
   public AccessPolicy.Limits limits(String key) {
     return limits;
-  }
-
-  @Override
-  public int recordVersion() {
-    return recordVersion;
   }
 
   @Override
