@@ -128,7 +128,7 @@ public final class CertificateSearch {
   /**
    * Returns the serial numbers of the unexpired matches, and tells the listener what they are.
    *
-   * @throws AdminException if there are none
+   * @throws AdminException if there are none, or none for one of the values, which may be mistyped
    */
   public List<BigInteger> toRevoke(Inventory inventory, Instant now, Listener listener)
       throws InterruptedException {
@@ -147,15 +147,20 @@ public final class CertificateSearch {
       listener.progress(
           "  and %d more, which 'ca list' shows".formatted(found.size() - MOST_SHOWN));
     }
-    Stream.of(
+    List<String> missed = Stream.of(
             unmatched(query.names(), found, CertificateFacts::hasName),
             unmatched(query.keyIds(), found, (one, id) -> one.keyId().orElse("").equals(id)),
             unmatched(query.subjectKeys(), found, (one, key) -> one.subjectKey().equals(key))
                 .map(key -> shown(query.type(), key)))
         .flatMap(values -> values)
-        .forEach(
-            value ->
-                listener.progress("warning: none of them has '" + NameText.shown(value) + "'"));
+        .map(value -> "'" + NameText.shown(value) + "'")
+        .toList();
+    if (!missed.isEmpty()) {
+      throw new AdminException(
+          Reason.LOCAL,
+          "none of them has %s, so nothing is revoked: correct that, or leave it out"
+              .formatted(String.join(" or ", missed)));
+    }
     return found.stream().map(CertificateFacts::serial).toList();
   }
 

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Notices typed serial numbers of which the ring has no OpenSSH certificate. Such a number may be
- * right, because the ring lacks what was issued elsewhere or by release 0.3.0.
+ * Refuses typed serial numbers of which the ring has no OpenSSH certificate. To revoke a mistyped
+ * one would report success while the certificate that was meant stays valid.
  */
 public final class UnknownSshSerials {
   private static final int NOT_FOUND = 404;
@@ -27,11 +27,9 @@ public final class UnknownSshSerials {
   private UnknownSshSerials() {}
 
   /**
-   * Warns of unknown numbers.
-   *
-   * @throws AdminException for one that is a slip of the finger away from a known one
+   * @throws AdminException for unknown numbers. It names a known one that is a slip away
    */
-  public static void check(Inventory inventory, Collection<BigInteger> typed, Listener listener)
+  public static void check(Inventory inventory, Collection<BigInteger> typed)
       throws InterruptedException {
     Set<BigInteger> known;
     try {
@@ -55,8 +53,9 @@ public final class UnknownSshSerials {
       }
     }
     if (!unknown.isEmpty()) {
-      listener.progress(
-          "warning: the ring has no certificate with the serial number %s%s. It is revoked all the same: unless it was issued elsewhere or by an earlier release, check it with 'ca list --ssh'"
+      throw new AdminException(
+          AdminException.Reason.LOCAL,
+          "the ring has no certificate with the serial number %s%s: check it with 'ca list --ssh', or add --allow-unknown if it was issued elsewhere"
               .formatted(
                   examined.stream().map(BigInteger::toString).collect(Collectors.joining(", ")),
                   unknown.size() > MOST_EXAMINED

@@ -117,13 +117,14 @@ class CertificateSearchIT {
 
   @Test
   void onlyUnexpiredMatchesAreRevokedAndTheyAreNamedFirst() throws Exception {
-    assertThat(revoked(List.of("ada", "cy"), NONE, NONE)).containsExactly(1L, 4L);
+    assertThat(revoked(List.of("ada"), NONE, NONE)).containsExactly(1L, 4L);
     assertThat(said)
         .containsExactly(
             "unexpired certificates found: 2",
             "  serial 1, until 2033-05-18T03:33:21Z: ada (key id laptop)",
-            "  serial 4, until 2033-05-18T03:33:21Z: db.test (key id ada)",
-            "warning: none of them has 'cy'");
+            "  serial 4, until 2033-05-18T03:33:21Z: db.test (key id ada)");
+    assertThatThrownBy(() -> revoked(List.of("ada", "cy"), NONE, NONE))
+        .hasMessageContaining("none of them has 'cy', so nothing is revoked");
     assertThat(revoked(List.of("DB.test"), NONE, NONE)).containsExactly(4L);
     assertThat(revoked(NONE, List.of("laptop"), NONE)).containsExactly(1L, RANDOM);
     assertThat(revoked(List.of("bo"), List.of("laptop"), NONE)).containsExactly(RANDOM);
@@ -159,7 +160,7 @@ class CertificateSearchIT {
   }
 
   private void check(Inventory at, String serial) throws InterruptedException {
-    UnknownSshSerials.check(at, List.of(new BigInteger(serial)), said::add);
+    UnknownSshSerials.check(at, List.of(new BigInteger(serial)));
   }
 
   @Test
@@ -224,7 +225,7 @@ class CertificateSearchIT {
   }
 
   @Test
-  void aMistypedSerialIsRefusedAndAnEarlierOneIsNot() throws Exception {
+  void anUnknownSerialIsRefusedWithTheOneThatMayBeMeant() throws Exception {
     for (String typo :
         List.of(
             "4815162342108123457",
@@ -235,9 +236,6 @@ class CertificateSearchIT {
     }
     check(inventory, Long.toString(RANDOM));
     check(new Inventory(old -> Optional.empty(), "login", authority.getPublic(), NONE), "5");
-    assertThat(said).isEmpty();
-
-    check(inventory, "5");
-    assertThat(said).singleElement().asString().contains("number 5. It is revoked all the same");
+    assertThatThrownBy(() -> check(inventory, "5")).hasMessageContainingAll("number 5:", "--allow-unknown");
   }
 }

@@ -134,7 +134,7 @@ final class CaRevokeCommand implements Callable<Integer> {
     List<BigInteger> numbers = revoked.serials();
     try (CertificateAuthority ca = options.open()) {
       if (!allowUnknown) {
-        UnknownSshSerials.check(Searches.of(ca).inventory(), typed, Console::say);
+        UnknownSshSerials.check(Searches.of(ca).inventory(), typed);
       }
       return output.signKrl(
           options,
