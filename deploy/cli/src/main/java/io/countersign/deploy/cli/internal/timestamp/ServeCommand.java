@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.timestamp;
 
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.timestamp.RingStamper;
 import io.countersign.client.internal.timestamp.TimeStampAuthority;
@@ -107,7 +108,7 @@ final class ServeCommand implements Callable<Integer> {
       RingStamper stamper = new RingStamper(session.access(), key, grant, wait);
       TimeStampAuthority authority =
           new TimeStampAuthority(stamper, chain, policy, Clock.systemUTC(), Console::say);
-      warn(session.ring(), keySet);
+      requireCheckedTimes(session.ring(), keySet);
       TimeStampServer server = start(authority, address);
       return Serving.untilStopped(
           server::close,
@@ -129,16 +130,20 @@ final class ServeCommand implements Callable<Integer> {
     }
   }
 
-  /** Says if a requester could have the key sign a time that no device checks. */
-  private void warn(Ring ring, Ring.KeySet keySet) {
-    if (!List.of("timestamp", "csr").containsAll(keySet.record().purposes().names())) {
-      Console.say(
-          "warning: key %s is for %s; only a key for timestamp and csr alone cannot be used to state another time"
-              .formatted(key, keySet.record().purposes()));
-    } else if (!LimitRule.checksBareTimeStamps(ring)) {
-      Console.say(
-          "warning: key %s still signs a bare TSTInfo with any time; to end that, run 'countersign key limits %s --time-tolerance 5s'"
-              .formatted(key, key));
+  /** Refuses a key that a requester could have sign a time that no device checks. */
+  private void requireCheckedTimes(Ring ring, Ring.KeySet keySet) {
+    Purposes purposes = keySet.record().purposes();
+    if (purposes.contains(Purposes.DOCUMENT) || purposes.contains("cms")) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "key %1$s is for %2$s, so a requester could have it state any time: use a key of its own, or run 'countersign key purposes %1$s timestamp csr'"
+              .formatted(key, purposes));
+    }
+    if (!LimitRule.checksBareTimeStamps(ring)) {
+      throw new CommandFailure(
+          ExitCode.LOCAL,
+          "key %1$s still signs a bare TSTInfo with any time: run 'countersign key limits %1$s --time-tolerance 5s'"
+              .formatted(key));
     }
   }
 
