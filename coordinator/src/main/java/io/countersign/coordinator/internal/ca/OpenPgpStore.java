@@ -19,7 +19,7 @@ import java.util.Set;
 /**
  * Stores the OpenPGP certificates of a ring's keys, by the hash of the public key. An upload is
  * merged with the stored certificate, so that it cannot drop a revocation; replacing one needs the
- * right to the admin key. Only one thread may write.
+ * right to the admin key, and drops no revocation of the key either. Only one thread may write.
  */
 public record OpenPgpStore(CaStorage storage, Ring ring, Log log) {
   public static final String CHECK = "openpgp:certificate";
@@ -113,6 +113,12 @@ public record OpenPgpStore(CaStorage storage, Ring ring, Log log) {
     }
     Entry entry =
         merge(reader, key, replace ? Optional.empty() : get(key), certificate, administers);
+    if (replace && isRevoked(key, entry.fingerprint()) && !entry.revoked()) {
+      throw new EvidenceException(
+          CHECK,
+          "OpenPGP key %s is revoked, and this certificate lacks the revocation: give one that has it, or use a new key"
+              .formatted(key.name()));
+    }
     write(key, entry, requester);
     Set<String> proved = reader.read(entry.certificate()).keySet();
     for (Ring.KeySet other : living()) {
@@ -128,6 +134,14 @@ public record OpenPgpStore(CaStorage storage, Ring ring, Log log) {
       }
     }
     return entry;
+  }
+
+  private boolean isRevoked(Ring.KeySet key, String fingerprint) throws IOException {
+    try {
+      return stored(key).filter(one -> one.revoked() && one.fingerprint().equals(fingerprint)).isPresent();
+    } catch (EvidenceException damaged) {
+      return false; // To replace it is the cure.
+    }
   }
 
   private Entry merge(

@@ -109,7 +109,10 @@ class OpenPgpStoreTest {
 
     put(USER, "old", "revoked", false);
     put(USER, "old", "old 2021, main", false);
+    assertThatThrownBy(() -> put(ADMIN, "old", "old 2021, main", true))
+        .hasMessageContaining("lacks the revocation");
     assertThat(findings(0)).isEmpty();
+    assertThat(put(ADMIN, "old", "old 2021, revoked", true).revoked()).isTrue();
   }
 
   private List<String> findings(int daysLeft) throws IOException {
