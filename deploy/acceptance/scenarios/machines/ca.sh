@@ -18,10 +18,9 @@ says 0 'sub is now a subordinate' cs ca issue sub.csr --profile intermediate --p
 must openssl crl2pkcs7 -nocrl -certfile root.pem -certfile sub.pem -outform DER -out answer.p7b
 says 0 'key sub is a CA' cs ca import answer.p7b sub.pem --key sub
 must openssl x509 -in sub.pem -out alone.pem
-must cs ca import alone.pem --key sub
-says '[0-9]' 'authority sub.* chain was replaced' cs status
+must cs ca import alone.pem --key sub --wait "$limit"
 must cs ca chain --former 1 --key sub -o former.pem
-must cs ca import former.pem --key sub
+must cs ca import former.pem --key sub --wait "$limit"
 
 request www -newkey ec -pkeyopt ec_paramgen_curve:P-256 -addext 'subjectAltName=DNS:www.example.com,IP:192.0.2.1' -addext basicConstraints=critical,CA:TRUE
 request alice -newkey ed25519 -outform DER

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# The running devices get a locked CA key by a second ceremony. People approve its root, a certificate and a revocation.
+# The running devices get a locked CA key by a second ceremony. People approve its root, a certificate, a revocation and another chain.
 echo 'version = 2, ring = team, lead = basalt
 keys = [ { name = ca, purposes = [ x509, crl, ocsp, csr ], bits = 2048, threshold = 2, quorum = 2 } ]' >keys.conf
 must cs key add keys.conf --output keys.plan
@@ -28,6 +28,13 @@ done
 approved ca revoke "$work/mail.pem" --reason key-compromise -o ca.crl
 says 0 'www.pem: OK' openssl verify -x509_strict -crl_check -CAfile "$work/root.pem" -CRLfile ca.crl "$work/www.pem"
 says 2 'certificate revoked' openssl verify -crl_check -CAfile "$work/root.pem" -CRLfile ca.crl "$work/mail.pem"
+
+must openssl req -x509 -nodes -newkey ed25519 -keyout parent.key -out parent.pem -subj /CN=Parent
+must openssl x509 -in "$work/root.pem" -CA parent.pem -CAkey parent.key -out under.pem
+approved ca import "$PWD/under.pem" "$PWD/parent.pem"
+must cs ca chain -o chain.pem
+lacks said warning
+must cmp chain.pem <(cat under.pem parent.pem)
 
 # Each key makes the later starts, changes of cards and resharings longer.
 approved key delete ca --yes

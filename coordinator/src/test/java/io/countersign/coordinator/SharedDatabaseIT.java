@@ -3,9 +3,10 @@ package io.countersign.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.internal.chain.ChainTrust;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.internal.ca.CaDatabase;
 import io.countersign.coordinator.internal.ca.CaService;
-import io.countersign.coordinator.internal.ca.KeyChain;
 import io.countersign.coordinator.internal.retention.ArchiveBatch;
 import io.countersign.coordinator.internal.retention.ArchiveCopies;
 import io.countersign.coordinator.internal.retention.Archiver;
@@ -266,7 +267,7 @@ class SharedDatabaseIT {
         assertThat(takes(next)).isTrue();
         CaService stale = CaService.get(deposed.system());
         KeyChain chain = TestCoordinator.await(stale.lookUp(db -> db.chain(key))).orElseThrow();
-        assertThatThrownBy(() -> TestCoordinator.await(stale.importChain(key, chain, "operator")))
+        assertThatThrownBy(() -> TestCoordinator.await(stale.importChain(key, chain, ChainTrust.of(made.ring()), "operator")))
             .hasMessageContaining("another coordinator answers");
       }
       assertThat(new SharedJournal(second).requests().open()).isEmpty();

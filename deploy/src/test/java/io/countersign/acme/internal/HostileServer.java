@@ -167,8 +167,10 @@ public final class HostileServer {
   }
 
   private void undoARevocation() throws Exception {
-    assertThatThrownBy(() -> ca.importChain(ring.chain(), true))
-        .hasMessageContaining("may not use key swa");
+    Object shortened = Map.of("chain", List.of(Octets.of(ring.chain().get(0).getEncoded())));
+    assertThatThrownBy(
+            () -> access.coordinators().post("/v1/keys/acme/chain", Duration.ZERO, shortened))
+        .hasMessageContaining("ca:unapproved");
     RevocationList newest = ca.newestCrl().orElseThrow();
     Instant now = Instant.now();
     refused("a CRL without the revocations", "crl", crl(newest, now, false, null), "drops");

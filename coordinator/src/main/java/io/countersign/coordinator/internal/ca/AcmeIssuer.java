@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.ca;
 
+import io.countersign.protocol.internal.chain.KeyChain;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;

@@ -75,9 +75,8 @@ public final class AuthoritySurvey {
 
   private Stored stored(CaDatabase database, Ring.KeySet key) throws IOException {
     return new Stored(
-        database.chain(key).map(chain -> AuthorityFacts.Chain.of(chain.certificates(), ring)),
-        database.crl(key).map(crl -> AuthorityFacts.Crl.of(crl.entry().der())),
-        database.formerChains(key).stream().findFirst().map(FormerChain::replaced));
+        database.chain(key).map(chain -> AuthorityFacts.Chain.of(chain, ring)),
+        database.crl(key).map(crl -> AuthorityFacts.Crl.of(crl.entry().der())));
   }
 
   private static Observed<Compared> ahead(

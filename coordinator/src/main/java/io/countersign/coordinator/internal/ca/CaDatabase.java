@@ -1,5 +1,7 @@
 package io.countersign.coordinator.internal.ca;
 
+import io.countersign.protocol.internal.chain.ChainTrust;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.internal.retention.ArchiveCopies;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
@@ -272,8 +274,14 @@ public final class CaDatabase {
             tbs.get().getSerialNumber().getValue(),
             input.finished(tbs.get().getSignature(), signature));
     KeyChain alone = new KeyChain(List.of(entry.der()));
-    if (alone.isRootOf(key) && chain(key).map(stored -> stored.isRootOf(key)).orElse(true)) {
-      storeChain(key, new CaEntry(input.id(), alone.encode()));
+    if (alone.isRootOf(key)) {
+      ChainTrust own = new ChainTrust(List.of(key.verificationKey()));
+      Optional<KeyChain> present = chain(key);
+      Optional<KeyChain> next =
+          present.isEmpty() ? Optional.of(alone) : own.successor(present.get(), alone);
+      if (next.isPresent()) {
+        storeChain(key, new CaEntry(input.id(), next.get().encode()));
+      }
     }
   }
 
@@ -330,7 +338,31 @@ public final class CaDatabase {
         .run(key, expiredBefore, crl.map(entry -> TbsCrl.ofSigned(entry.der())));
   }
 
-  /** Replaces a key's chain by one that {@link KeyChain#requireOf} has accepted. */
+  /**
+   * Returns what to store for a chain that a requester sends.
+   *
+   * @throws EvidenceException {@code ca:chain}, {@code ca:unapproved}
+   */
+  KeyChain admitted(Ring.KeySet key, KeyChain chain, ChainTrust trust) throws IOException {
+    chain.requireOf(key);
+    Optional<byte[]> stored = storage.read(folderOf(key), CopiedEntries.CHAIN);
+    Optional<KeyChain> next;
+    if (stored.isEmpty()) {
+      next = Optional.of(chain).filter(first -> trust.unapproved(first).isEmpty());
+    } else if (CaEntry.isDamaged(stored.get())) {
+      next = Optional.of(chain).filter(trust::isImported);
+    } else {
+      next = trust.successor(chain(key).orElseThrow(), chain);
+    }
+    return next.orElseThrow(
+        () ->
+            new EvidenceException(
+                "ca:unapproved",
+                "this chain needs a new approval by the approvers of key %1$s: run 'countersign ca import --key %1$s' with it"
+                    .formatted(key.name())));
+  }
+
+  /** Replaces a key's chain by one that is {@link #admitted}. */
   void replaceChain(Ring.KeySet key, KeyChain chain) throws IOException {
     storeChain(key, new CaEntry(CaEntry.NO_REQUEST, chain.encode()));
   }

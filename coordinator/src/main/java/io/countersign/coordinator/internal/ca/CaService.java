@@ -1,5 +1,7 @@
 package io.countersign.coordinator.internal.ca;
 
+import io.countersign.protocol.internal.chain.ChainTrust;
+import io.countersign.protocol.internal.chain.KeyChain;
 import akka.actor.AbstractExtensionId;
 import akka.actor.ClassicActorSystemProvider;
 import akka.actor.ExtendedActorSystem;
@@ -294,15 +296,15 @@ public final class CaService implements akka.actor.Extension {
    * @return why the chain is refused; empty if it is stored
    */
   public CompletionStage<Optional<EvidenceException>> importChain(
-      Ring.KeySet key, KeyChain chain, String requester) {
+      Ring.KeySet key, KeyChain chain, ChainTrust trust, String requester) {
     return threads
         .write(
             db ->
                 refusal(
                     () -> {
-                      chain.requireOf(key);
-                      audit.imported(key, chain, requester);
-                      db.replaceChain(key, chain);
+                      KeyChain next = db.admitted(key, chain, trust);
+                      audit.imported(key, next, requester);
+                      db.replaceChain(key, next);
                     }))
         .thenCompose(refusal -> deposited(key, refusal));
   }

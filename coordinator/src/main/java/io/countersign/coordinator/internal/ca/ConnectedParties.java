@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.ca;
 
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.internal.ca.CaService.Work;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.x509.CopyMessage;

@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.ca;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.internal.ca.DeviceCopies.State;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;

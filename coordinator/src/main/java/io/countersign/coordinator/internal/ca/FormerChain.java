@@ -1,5 +1,7 @@
 package io.countersign.coordinator.internal.ca;
 
+import java.time.Duration;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -12,14 +14,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A certificate chain that an import replaced. An import needs no approval, so the CA database
- * keeps these.
+ * A certificate chain that an import replaced.
  *
  * @param slot its place among the key's entries
  */
 public record FormerChain(int slot, Instant replaced, KeyChain chain) {
 
   private static final int SLOTS = 64;
+  private static final Duration RECENT = Duration.ofDays(14);
   private static final String ENTRY = "formerchain";
 
   /** Returns a key's former chains, the last replaced first. */
@@ -65,7 +67,7 @@ public record FormerChain(int slot, Instant replaced, KeyChain chain) {
       return all.size();
     }
     FormerChain oldest = all.get(SLOTS - 1);
-    return (oldest.replaced.plus(AuthorityFacts.REPLACEMENT_NOTICE).isBefore(now)
+    return (oldest.replaced.plus(RECENT).isBefore(now)
             ? oldest
             : all.get(SLOTS / 2))
         .slot;

@@ -5,6 +5,7 @@ import static io.countersign.coordinator.internal.retention.ArchiveCopies.ALONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.Rings;
 import io.countersign.coordinator.internal.retention.ArchiveCopies;
 import io.countersign.protocol.evidence.ContentKind;

@@ -4,6 +4,7 @@ import static io.countersign.protocol.testing.TestCrls.crl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.Rings;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.ContentKind;

@@ -3,6 +3,7 @@ package io.countersign.coordinator.internal.ca;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.Rings;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Ring;
@@ -233,9 +234,9 @@ class CopyExchangeTest implements CopyParties {
   }
 
   @Test
-  void anOldDatabaseTakesTheLaterChain() throws IOException {
+  void anOldDatabaseTakesTheLaterChainWithItsApproval() throws IOException {
     sign(TestCrls.root(KEY.publicKey()));
-    KeyChain later = new KeyChain(List.of(listed().get(0), listed().get(0)));
+    KeyChain later = new KeyChain(List.of(listed().get(0), listed().get(0)), Optional.of("its.approval.jws"));
     start("second", ALL);
     database.replaceChain(KEY, later);
     assertThat(exchange.deposit(KEY)).isCompleted();

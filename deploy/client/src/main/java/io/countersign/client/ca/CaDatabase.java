@@ -1,5 +1,6 @@
 package io.countersign.client.ca;
 
+import io.countersign.protocol.internal.chain.KeyChain;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.client.ClientException;
@@ -22,8 +23,8 @@ import java.util.Set;
 
 /**
  * The certificates, newest CRL and chain that the coordinator keeps for one key. Each is verified
- * with the key, so a coordinator can withhold one but not invent one. The exception is a chain from
- * an outside CA: see {@link ChainOrigin}.
+ * with the key, so a coordinator can withhold one but not invent one. For the chain, see {@link
+ * StoredChain}.
  */
 final class CaDatabase {
   private static final int NOT_FOUND = 404;
@@ -41,26 +42,44 @@ final class CaDatabase {
     return key;
   }
 
+  StoredChain chain() {
+    return new StoredChain(ring, key);
+  }
+
   Optional<Issuer> findIssuer() throws InterruptedException {
-    return issuerAt("chain");
+    StoredChain stored = chain();
+    Optional<KeyChain> last = stored.last();
+    Optional<KeyChain> answer = chainAt("chain");
+    if (answer.isPresent() && !stored.accept(last, answer.get())) {
+      // A restored coordinator takes the later chain back from the devices.
+      Optional<DeviceCrls> unused = compared();
+      answer = chainAt("chain");
+      if (answer.isPresent() && !stored.accept(last, answer.get())) {
+        throw stored.swapped();
+      }
+    }
+    return answer.map(this::issuerOf);
   }
 
   Optional<Issuer> formerIssuer(int back) throws InterruptedException {
-    return issuerAt("former-chain?back=" + back);
+    return chainAt("former-chain?back=" + back).map(this::issuerOf);
   }
 
-  private Optional<Issuer> issuerAt(String resource) throws InterruptedException {
-    Optional<JsonNode> answer = get(resource);
-    if (answer.isEmpty()) {
-      return Optional.empty();
-    }
+  /** Returns a chain of the key, in order. */
+  private Optional<KeyChain> chainAt(String resource) throws InterruptedException {
     try {
-      List<X509Certificate> chain = new ArrayList<>();
-      answer.get().path("chain").forEach(one -> chain.add(Der.foreignCertificate(decoded(one))));
-      return Optional.of(Issuer.of(key, chain));
-    } catch (IllegalArgumentException e) {
+      return fetch(resource)
+          .map(json -> Json.readIgnoringUnknown("api", json, KeyChain.Body.class).toChain())
+          .map(one -> new KeyChain(StoredChain.encoded(issuerOf(one).chain()), one.approval()));
+    } catch (EvidenceException | IllegalArgumentException e) {
       throw invalid("a chain (" + Causes.of(e) + ")");
     }
+  }
+
+  private Issuer issuerOf(KeyChain chain) {
+    return Issuer.of(
+        key,
+        chain.certificates().stream().map(der -> Der.foreignCertificate(der.toByteArray())).toList());
   }
 
   /**
@@ -121,12 +140,6 @@ final class CaDatabase {
     }
   }
 
-  void store(Issuer issuer) throws InterruptedException {
-    List<String> chain =
-        issuer.chain().stream().map(Der::of).map(Base64.getEncoder()::encodeToString).toList();
-    ring.post(path("chain"), Map.of("chain", chain));
-  }
-
   Optional<RevocationList> newestCrl() throws InterruptedException {
     return fetch("crl")
         .map(answer -> CrlAnswer.read(answer).toByteArray())
@@ -168,14 +181,6 @@ final class CaDatabase {
     return unknown;
   }
 
-  private Optional<JsonNode> get(String resource) throws InterruptedException {
-    try {
-      return fetch(resource).map(json -> Json.readIgnoringUnknown("api", json, ObjectNode.class));
-    } catch (EvidenceException e) {
-      throw invalid("an answer");
-    }
-  }
-
   /**
    * Tells a missing entry from a missing database, which have one code: a database always has its
    * list.
@@ -215,14 +220,6 @@ final class CaDatabase {
 
   private String path(String resource) {
     return "/v1/keys/" + key.name() + "/" + resource;
-  }
-
-  private byte[] decoded(JsonNode base64) {
-    try {
-      return Base64.getDecoder().decode(base64.asText());
-    } catch (IllegalArgumentException e) {
-      throw invalid("an answer");
-    }
   }
 
   private ClientException invalid(String what) {

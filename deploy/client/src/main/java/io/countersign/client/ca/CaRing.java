@@ -1,5 +1,7 @@
 package io.countersign.client.ca;
 
+import io.countersign.client.ca.internal.ChainMemory;
+import io.countersign.protocol.internal.chain.ChainTrust;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.internal.Answer;
@@ -18,8 +20,12 @@ interface CaRing {
   /** Returns the keys in the verified configuration. */
   List<SigningKey> keys();
 
-  /** Returns all keys, since the certificates of one that is deleted or no longer a CA remain. */
-  List<PublicKey> publicKeys();
+  ChainTrust trust();
+
+  ChainMemory memory();
+
+  /** Returns the requester's own directory, if it has one. */
+  Optional<Path> directory();
 
   /** Returns the limits that the devices enforce for a key. */
   AccessPolicy.Limits limits(String key);

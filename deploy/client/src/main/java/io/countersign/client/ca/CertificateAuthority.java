@@ -1,5 +1,10 @@
 package io.countersign.client.ca;
 
+import java.io.UncheckedIOException;
+import io.countersign.protocol.evidence.Purposes;
+import io.countersign.client.internal.PendingFile;
+import io.countersign.client.RequestStatus;
+import io.countersign.client.ClientException;
 import io.countersign.client.ca.internal.DeviceCrls;
 import io.countersign.client.ca.internal.Drafts;
 import io.countersign.client.ca.internal.Inventory;
@@ -49,7 +54,7 @@ import java.util.function.Function;
  * }</pre>
  *
  * <p>Bad input is an {@link IllegalArgumentException} that says why. Calls throw {@link
- * io.countersign.client.ClientException} if no coordinator is reachable or the ring rejects them,
+ * ClientException} if no coordinator is reachable or the ring rejects them,
  * with the code {@code bad-signature} if an answer does not verify.
  */
 public final class CertificateAuthority implements AutoCloseable {
@@ -62,6 +67,8 @@ public final class CertificateAuthority implements AutoCloseable {
   public static final int MAX_OCSP_RESPONSES = 1000;
 
   private static final int SERIAL_BITS = 126;
+  private static final Duration IMPORT_WAIT = Duration.ofMinutes(1);
+  private static final int CONFLICT = 409;
 
   private final CaRing ring;
   private final SigningKey ringKey;
@@ -151,14 +158,15 @@ public final class CertificateAuthority implements AutoCloseable {
   }
 
   /**
-   * Stores the key's CA certificate and those of its issuers, which may come in any order.
+   * Stores the key's CA certificate and those of its issuers, which may come in any order, once the
+   * key's approvers have approved them. The result is the chain in order. A request that waits is
+   * kept in the requester's directory, so the same import resumes it.
    *
    * @param rename true to allow a name other than that of the present certificate. Certificates
    *     that were issued under the old name can then no longer be revoked
-   * @return the chain in order
    */
-  public List<X509Certificate> importChain(List<X509Certificate> certificates, boolean rename)
-      throws InterruptedException {
+  public CaOperation<List<X509Certificate>> chainImport(
+      List<X509Certificate> certificates, boolean rename) {
     requirePurpose("x509");
     Issuer next =
         Issuer.imported(key, certificates, ringKey.purposes().contains("crl"), clock.instant());
@@ -166,26 +174,51 @@ public final class CertificateAuthority implements AutoCloseable {
       throw new IllegalArgumentException(
           "the chain expired at " + next.notAfter() + ": ask the parent for a new one");
     }
-    Optional<Issuer> present = rename ? Optional.empty() : database.findIssuer();
-    if (present.isPresent() && !present.get().name().equals(next.name())) {
-      throw new IllegalArgumentException(
-          "key %s is the CA '%s', and its CRLs would not cover earlier certificates under a new name: have that name certified, or add --rename"
-              .formatted(key.name(), Issuer.subject(present.get().certificate())));
-    }
-    database.store(next);
-    return next.chain();
+    ImportPlan plan = new ImportPlan(ring, database, next, rename, clock);
+    CaOperation<List<X509Certificate>> operation = new CaOperation<>(ring, key, plan);
+    ring.directory()
+        .map(own -> own.resolve("import-" + plan.digest() + PendingFile.SUFFIX))
+        .ifPresent(operation::pendingFile);
+    return operation;
   }
 
   /**
-   * Returns the key's CA certificate, followed by those of its issuers. Only the coordinator
-   * vouches for those that an outside CA has signed.
+   * Runs {@link #chainImport} for up to a minute, which suits a key that machines approve.
+   *
+   * @throws ClientException with the code {@code not-signed} if it is refused or still waits
+   */
+  public List<X509Certificate> importChain(List<X509Certificate> certificates, boolean rename)
+      throws InterruptedException {
+    CaResult<List<X509Certificate>> result;
+    try {
+      result = chainImport(certificates, rename).run(IMPORT_WAIT);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot keep the request of the import", e);
+    }
+    if (result.value().isPresent()) {
+      return result.value().get();
+    }
+    RequestStatus status = result.status().orElseThrow();
+    throw new ClientException(
+        "not-signed",
+        CONFLICT,
+        status.hasEnded()
+            ? "request %s is %s: %s".formatted(status.id(), status.state(), status.reason())
+            : "request %s waits for the approvers of key %s: repeat the import once they have decided"
+                .formatted(status.id(), key.name()));
+  }
+
+  /**
+   * Returns the key's CA certificate, followed by those of its issuers. It fails with the code
+   * {@code bad-signature} if the chain has changed without an approval since this requester last
+   * saw it.
    */
   public List<X509Certificate> chain() throws InterruptedException {
     return database.issuer().chain();
   }
 
   /**
-   * Returns a chain that an import replaced.
+   * Returns a chain that an import replaced. Only the coordinator vouches for it.
    *
    * @param back 1 for the last replaced, 2 for the one before it, and so on
    * @throws IllegalArgumentException if the coordinator keeps no such chain
@@ -363,7 +396,7 @@ public final class CertificateAuthority implements AutoCloseable {
 
     @Override
     public List<String> chainWarnings(List<X509Certificate> chain) {
-      return new ChainOrigin(ring).warning(chain).stream().toList();
+      return database.chain().warning(chain).stream().toList();
     }
 
     @Override

@@ -171,10 +171,10 @@ record IssuePlan(
       if (theirs.findIssuer().filter(present -> !present.equals(subordinate)).isPresent()) {
         return "key " + name + " keeps its present certificate until you run 'ca import'";
       }
-      theirs.store(subordinate);
+      theirs.chain().store(database.chain().withApproval(subordinate.chain()));
       return "key " + name + " is now a subordinate CA";
     } catch (ClientException e) {
-      if (e.status() != FORBIDDEN) {
+      if (e.status() != FORBIDDEN && !StoredChain.needsApproval(e)) {
         throw e;
       }
       return "a requester of key " + name + " must now run 'ca import'";

@@ -1,5 +1,7 @@
 package io.countersign.client.ca;
 
+import io.countersign.client.ca.internal.ChainMemory;
+import io.countersign.protocol.internal.chain.ChainTrust;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.ca.internal.Drafts;
@@ -27,9 +29,9 @@ final class OwnDrafts implements Drafts {
   private static final Path INPUT = Path.of("the input");
 
   @Override
-  public CertificateAuthority authority(Ring ring, String key, Reader reader, Clock clock) {
+  public CertificateAuthority authority(Ring ring, String key, Reader reader, ChainMemory memory, Clock clock) {
     return new CertificateAuthority(
-        new ReadOnlyRing(ring, reader), key, clock, new SecureRandom(), () -> {});
+        new ReadOnlyRing(ring, reader, memory), key, clock, new SecureRandom(), () -> {});
   }
 
   @Override
@@ -52,15 +54,20 @@ final class OwnDrafts implements Drafts {
     return root.hierarchy(subject, otherKey, otherSubject);
   }
 
-  private record ReadOnlyRing(Ring ring, Reader reader) implements CaRing {
+  private record ReadOnlyRing(Ring ring, Reader reader, ChainMemory memory) implements CaRing {
     @Override
     public List<SigningKey> keys() {
       return RemoteRing.signingKeys(ring).map(key -> SigningKey.of(ring, key)).toList();
     }
 
     @Override
-    public List<PublicKey> publicKeys() {
-      return RemoteRing.publicKeys(ring);
+    public ChainTrust trust() {
+      return ChainTrust.of(ring);
+    }
+
+    @Override
+    public Optional<Path> directory() {
+      return Optional.empty();
     }
 
     @Override

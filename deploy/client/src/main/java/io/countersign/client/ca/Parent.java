@@ -1,5 +1,6 @@
 package io.countersign.client.ca;
 
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.internal.limits.Bound;
@@ -41,8 +42,9 @@ record Parent(Issuer issuer, AccessPolicy.Limits limits) {
         .orElse(lifetime);
   }
 
-  /** Returns the chain of a subordinate's new certificate. */
-  List<X509Certificate> chainOf(X509Certificate certificate) {
-    return Stream.concat(Stream.of(certificate), issuer.chain().stream()).toList();
+  /** Returns the chain of a subordinate's new certificate, with the approval of the parent's. */
+  KeyChain chainOf(CaRing ring, X509Certificate certificate) {
+    return new StoredChain(ring, issuer.key())
+        .withApproval(Stream.concat(Stream.of(certificate), issuer.chain().stream()).toList());
   }
 }

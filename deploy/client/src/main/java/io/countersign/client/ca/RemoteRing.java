@@ -1,5 +1,7 @@
 package io.countersign.client.ca;
 
+import io.countersign.client.ca.internal.ChainMemory;
+import io.countersign.protocol.internal.chain.ChainTrust;
 import io.countersign.client.ClientException;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
@@ -22,9 +24,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** A ring, reached through its coordinators. */
-record RemoteRing(RingAccess access) implements CaRing {
+record RemoteRing(RingAccess access, ChainMemory memory) implements CaRing {
   private static final int NOT_FOUND = 404;
   private static final int CONFLICT = 409;
+
+  RemoteRing(RingAccess access) {
+    this(access, new ChainMemory(access.directory()));
+  }
 
   @Override
   public List<SigningKey> keys() {
@@ -32,12 +38,13 @@ record RemoteRing(RingAccess access) implements CaRing {
   }
 
   @Override
-  public List<PublicKey> publicKeys() {
-    return publicKeys(access.ring());
+  public ChainTrust trust() {
+    return ChainTrust.of(access.ring());
   }
 
-  static List<PublicKey> publicKeys(Ring ring) {
-    return ring.keys().stream().<PublicKey>map(Ring.KeySet::verificationKey).toList();
+  @Override
+  public Optional<Path> directory() {
+    return access.directory();
   }
 
   static Stream<Ring.KeySet> signingKeys(Ring ring) {

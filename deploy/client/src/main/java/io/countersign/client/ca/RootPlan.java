@@ -84,6 +84,7 @@ record RootPlan(
         throw exists(existing.get());
       }
       known.ifPresent(database::requireNoLostIssuer);
+      database.chain().requireNeverSeen();
       name = subjectName.get();
     } else {
       Issuer issuer = database.issuer();
@@ -114,9 +115,13 @@ record RootPlan(
     X509Certificate signed = Der.certificate(Der.signed(items.get(0).content(), signatures.get(0)));
     Optional<Issuer> stored = database.findIssuer();
     if (subjectName.isEmpty() || stored.isEmpty()) {
-      database.store(
-          Issuer.of(
-              database.key(), parent().map(one -> one.chainOf(signed)).orElse(List.of(signed))));
+      Optional<Parent> parent = parent();
+      database
+          .chain()
+          .store(
+              parent.isPresent()
+                  ? parent.get().chainOf(ring, signed)
+                  : database.chain().withApproval(List.of(signed)));
     } else if (!stored.get().certificate().equals(signed)) {
       throw exists(stored.get());
     }

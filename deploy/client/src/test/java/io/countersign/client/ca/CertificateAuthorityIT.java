@@ -3,6 +3,7 @@ package io.countersign.client.ca;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
 import io.countersign.client.ca.internal.CertificateListing;
@@ -242,6 +243,7 @@ class CertificateAuthorityIT {
   @Test
   void oneResumedRequestMakesARootAndItsSubordinate() throws Exception {
     ring.stored.clear();
+    ring.memory = new ChainMemory(Optional.empty());
     int before = ring.requestKeys.size();
     ring.approving = false;
     assertThat(hierarchy(0).run(Duration.ZERO).value()).isEmpty();
@@ -259,6 +261,7 @@ class CertificateAuthorityIT {
   @Test
   void aHierarchyTakesTheRootThatWasMadeWhileItWaited() throws Exception {
     ring.stored.clear();
+    ring.memory = new ChainMemory(Optional.empty());
     ring.approving = false;
     assertThat(hierarchy(0).run(Duration.ZERO).value()).isEmpty();
     ring.approving = true;

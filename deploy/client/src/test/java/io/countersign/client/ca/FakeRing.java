@@ -1,5 +1,7 @@
 package io.countersign.client.ca;
 
+import io.countersign.client.ca.internal.ChainMemory;
+import io.countersign.protocol.internal.chain.ChainTrust;
 import io.countersign.client.ClientException;
 import io.countersign.client.RequestStatus;
 import io.countersign.client.SigningOptions;
@@ -44,6 +46,8 @@ final class FakeRing implements CaRing {
   final List<String> cancelled = new ArrayList<>();
   final List<String> requestKeys = new ArrayList<>();
   boolean approving = true;
+  Optional<Path> directory = Optional.empty();
+  ChainMemory memory = new ChainMemory(Optional.empty());
 
   /** The names of the keys that were deleted. */
   final List<String> deleted = new ArrayList<>();
@@ -70,8 +74,18 @@ final class FakeRing implements CaRing {
   }
 
   @Override
-  public List<PublicKey> publicKeys() {
-    return SIGNERS.values().stream().<PublicKey>map(one -> one.key().publicKey()).toList();
+  public ChainTrust trust() {
+    return new ChainTrust(SIGNERS.values().stream().<PublicKey>map(one -> one.key().publicKey()).toList());
+  }
+
+  @Override
+  public ChainMemory memory() {
+    return memory;
+  }
+
+  @Override
+  public Optional<Path> directory() {
+    return directory;
   }
 
   @Override
@@ -155,6 +169,9 @@ final class FakeRing implements CaRing {
 
   private Octets sign(String key, ToBeSigned item) {
     Octets signature = SIGNERS.get(key).sign(item);
+    if (item.purpose().equals("admin")) {
+      return signature;
+    }
     byte[] der = Der.signed(item.content().orElseThrow().toByteArray(), signature.toByteArray());
     if (item.purpose().equals("crl")) {
       stored.put("/v1/keys/" + key + "/crl", Map.of("crl", der));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.client.ca.internal.ChainRemarks;
 import io.countersign.client.ca.internal.PkiFile;
 import io.countersign.client.ca.internal.SerialLookup;
@@ -209,7 +210,7 @@ class ForeignInputIT {
     refused("lacks cRLSign", () -> ca.importChain(List.of(own), false));
 
     CaKey key = new CaKey("ca", LocalSigner.MAIN.key().publicKey());
-    new CaDatabase(ring, key).store(Issuer.imported(key, List.of(own), false, NOW));
+    new StoredChain(ring, key).store(new KeyChain(StoredChain.encoded(List.of(own))));
     ca.crl(CrlOptions.DEFAULT).onProgress(notes::add).run(Duration.ZERO);
     assertThat(notes).anyMatch(note -> note.contains("lacks cRLSign"));
   }

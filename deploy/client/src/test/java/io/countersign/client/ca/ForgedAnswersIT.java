@@ -2,6 +2,7 @@ package io.countersign.client.ca;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.ToBeSigned;
 import io.countersign.client.ca.internal.Inventory;
 import io.countersign.client.ca.internal.Searches;
@@ -128,7 +129,7 @@ class ForgedAnswersIT {
       assertThat(Searches.of(ca).chainWarnings(on("ca").chain()))
           .singleElement()
           .asString()
-          .contains("no key of the ring has signed");
+          .contains("nobody has approved this chain");
     }
   }
 
@@ -175,7 +176,9 @@ class ForgedAnswersIT {
     return Der.certificate(Der.signed(content, STRANGER.sign(item).toByteArray()));
   }
 
+  /** Answers a requester that has seen no chain yet. */
   private void answerWith(List<X509Certificate> chain) {
+    ring.memory = new ChainMemory(Optional.empty());
     ring.stored.put("/v1/keys/ca/chain", Map.of("chain", chain.stream().map(Der::of).toList()));
   }
 

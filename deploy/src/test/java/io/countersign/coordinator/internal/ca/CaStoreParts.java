@@ -1,5 +1,6 @@
 package io.countersign.coordinator.internal.ca;
 
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.deploy.fuzz.Entry;
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.Part;

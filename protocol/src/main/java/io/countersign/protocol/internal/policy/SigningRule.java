@@ -1,5 +1,6 @@
 package io.countersign.protocol.internal.policy;
 
+import io.countersign.protocol.internal.chain.ChainApproval;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -40,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>a typed purpose: enclosed content that parses as that type. A card may not request a CA
  *       certificate, or one for the signing key.
  *   <li>{@code admin}: for the key swa, a ring record, which the caller then checks with {@link
- *       AdminDocument}; for any other key, that key's own {@link KeyRevision} or {@link
- *       OwnerConsent}.
+ *       AdminDocument}; for any other key, that key's own {@link KeyRevision}, {@link
+ *       OwnerConsent} or {@link ChainApproval}.
  *   <li>{@code batch} or {@code grant}: a {@link Mandate} that covers only what the key may sign,
  *       and keeps the {@link BatchRule}. It is approved, and no device signs it.
  *   <li>{@code unlock}: an {@link UnlockDocument}, for any key. No device signs it either.
@@ -255,9 +256,22 @@ public final class SigningRule {
 
   private static Optional<Violation> checkAdmin(
       Ring.KeySet key, SigningRequest request, byte[] content) {
-    return isRingRecord(request)
-        ? checkTyped(key.record(), request.purpose(), content)
+    if (isRingRecord(request)) {
+      return checkTyped(key.record(), request.purpose(), content);
+    }
+    return ChainApproval.isClaimed(content)
+        ? checkChain(key, request, content)
         : checkRevision(key, request, content);
+  }
+
+  private static Optional<Violation> checkChain(
+      Ring.KeySet key, SigningRequest request, byte[] content) {
+    try {
+      ChainApproval unused = ChainApproval.requireRequest(key, request, content);
+      return Optional.empty();
+    } catch (EvidenceException e) {
+      return violation(Reason.KIND, "this chain cannot be imported (" + e.getMessage() + ")");
+    }
   }
 
   private static Optional<Violation> checkLicence(

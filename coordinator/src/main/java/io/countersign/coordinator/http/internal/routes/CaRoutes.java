@@ -5,6 +5,8 @@ import static io.countersign.coordinator.http.internal.routes.Route.onGet;
 import static io.countersign.coordinator.http.internal.routes.Route.onPost;
 import static io.countersign.coordinator.http.internal.routes.Route.path;
 
+import io.countersign.protocol.internal.chain.ChainTrust;
+import io.countersign.protocol.internal.chain.KeyChain;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.coordinator.http.internal.Request;
@@ -17,7 +19,6 @@ import io.countersign.coordinator.internal.ca.CertificateArchive;
 import io.countersign.coordinator.internal.ca.CrlContext;
 import io.countersign.coordinator.internal.ca.CrlExchange;
 import io.countersign.coordinator.internal.ca.Inventory;
-import io.countersign.coordinator.internal.ca.KeyChain;
 import io.countersign.coordinator.internal.ca.ValidationRelay;
 import io.countersign.coordinator.internal.status.Expiries;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -88,9 +89,6 @@ final class CaRoutes {
    */
   record RevocationsView(
       List<DeviceView> devices, List<String> silent, List<String> missing, CopyStanding copies) {}
-
-  /** The body of {@code POST /v1/keys/NAME/chain}, and the answer to that and to {@code GET}. */
-  record ChainBody(List<Octets> chain) {}
 
   record FormerChainView(List<Octets> chain, long replaced) {}
 
@@ -213,10 +211,7 @@ final class CaRoutes {
   }
 
   private CompletionStage<Reply> chain(Ring.KeySet key) {
-    return answer(
-        database ->
-            new ChainBody(
-                database.chain(key).orElseThrow(() -> absent(key, "chain")).certificates()));
+    return answer(database -> database.chain(key).orElseThrow(() -> absent(key, "chain")).body());
   }
 
   private CompletionStage<Reply> formerChain(Request request, Ring.KeySet key) {
@@ -317,16 +312,12 @@ final class CaRoutes {
 
   private CompletionStage<Reply> importChain(Request request, String requester, Ring.KeySet key) {
     requireRight(requester, key);
-    if (AcmeTerms.of(ring, key.name()).isPresent()) {
-      // Under another name, the CRLs of an ACME server would cover nothing.
-      requireRight(requester, ring.swa());
-    }
     return bodies
-        .read(request, ChainBody.class)
+        .read(request, KeyChain.Body.class)
         .thenCompose(
             body ->
                 service
-                    .importChain(key, new KeyChain(body.chain()), requester)
+                    .importChain(key, body.toChain(), ChainTrust.of(ring), requester)
                     .exceptionally(
                         failure -> {
                           throw failed(failure);

@@ -1,5 +1,7 @@
 package io.countersign.coordinator.internal.assessment.facts;
 
+import io.countersign.protocol.internal.chain.ChainTrust;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
@@ -108,9 +110,6 @@ public record AuthorityFacts(
    */
   public record Compared(List<String> ahead, CopyStanding copies) {}
 
-  /** The time for which a replaced chain is reported. */
-  public static final Duration REPLACEMENT_NOTICE = Duration.ofDays(14);
-
   /** A key's settings in the record. */
   public record Terms(
       String key,
@@ -139,12 +138,8 @@ public record AuthorityFacts(
     }
   }
 
-  /**
-   * A key's entries in the CA database.
-   *
-   * @param replaced when an import last replaced its chain
-   */
-  public record Stored(Optional<Chain> chain, Optional<Crl> crl, Optional<Instant> replaced) {}
+  /** A key's entries in the CA database. */
+  public record Stored(Optional<Chain> chain, Optional<Crl> crl) {}
 
   /**
    * A key's certificate with those of its issuers.
@@ -152,14 +147,14 @@ public record AuthorityFacts(
    * @param end the earliest of them all
    * @param ownEnd that of the key's own
    * @param signer the key of this ring that signed it, which is the same for a root; or empty
+   * @param unapproved the SHA-256 of the topmost certificate that nobody has approved
    */
-  public record Chain(String subject, Instant end, Instant ownEnd, String signer) {
+  public record Chain(String subject, Instant end, Instant ownEnd, String signer, Optional<Octets> unapproved) {
     /**
-     * @param chain in DER, the key's own certificate first
      * @throws IllegalArgumentException if it is malformed
      */
-    public static Chain of(List<Octets> chain, Ring ring) {
-      List<X509Certificate> all = chain.stream().map(Chain::read).toList();
+    public static Chain of(KeyChain chain, Ring ring) {
+      List<X509Certificate> all = chain.certificates().stream().map(Chain::read).toList();
       if (all.isEmpty()) {
         throw new IllegalArgumentException("the chain is empty");
       }
@@ -172,7 +167,7 @@ public record AuthorityFacts(
               .filter(key -> key.record().purposes().contains("x509") && signed(key, own))
               .map(Ring.KeySet::name)
               .findFirst()
-              .orElse(""));
+              .orElse(""), ChainTrust.of(ring).unapproved(chain).map(Octets::sha256));
     }
 
     private static X509Certificate read(Octets der) {

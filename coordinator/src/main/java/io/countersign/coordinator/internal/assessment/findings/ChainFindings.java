@@ -2,6 +2,7 @@ package io.countersign.coordinator.internal.assessment.findings;
 
 import static io.countersign.coordinator.internal.assessment.findings.AuthorityFindings.signing;
 
+import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.coordinator.internal.assessment.FindingCause;
@@ -26,7 +27,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reports the CA certificates that expire soon, with the steps that renew them. A subordinate CA
+ * Reports the CA certificates that expire soon, with the steps that renew them, and unapproved chains. A subordinate CA
  * that cannot outlast its parent in the ring is part of the parent's finding.
  */
 final class ChainFindings {
@@ -71,28 +72,27 @@ final class ChainFindings {
   }
 
   static List<Finding> of(List<Authority> authorities, Instant now) {
-    List<Finding> found = new ArrayList<>(new ChainFindings(authorities, now).findings());
-    for (Authority authority : authorities) {
-      authority
-          .stored()
-          .value()
-          .flatMap(AuthorityFacts.Stored::replaced)
-          .filter(time -> time.plus(AuthorityFacts.REPLACEMENT_NOTICE).isAfter(now))
-          .ifPresent(time -> found.add(replaced(authority.key(), time)));
+    ChainFindings chains = new ChainFindings(authorities, now);
+    List<Finding> found = new ArrayList<>(chains.findings());
+    for (Ca one : chains.all.values()) {
+      one.chain().unapproved().ifPresent(top -> found.add(chains.unapproved(one.key(), top)));
     }
     return found;
   }
 
-  private static Finding replaced(String key, Instant time) {
-    return Finding.of(
-        FindingCause.CA_CHAIN_REPLACED,
+  /** Only advice, because a server with any other finding counts as unhealthy. */
+  private Finding unapproved(String key, Octets top) {
+    String file = key + "-chain-" + LocalDate.ofInstant(now, ZoneOffset.UTC) + ".pem";
+    return new Finding(
+        FindingCause.CA_CHAIN_UNAPPROVED,
         AuthorityFindings.subject(key),
         State.ADVICE,
-        "its certificate chain was replaced at %s; the entry chain-imported of the coordinator's audit log names the requester"
-            .formatted(time.truncatedTo(ChronoUnit.SECONDS)),
-        Step.byHand(
-            "unless that was intended, revoke that requester, and import the output of 'countersign ca chain --former 1 --key %s'"
-                .formatted(key)));
+        "nobody has approved its certificate chain, so only the coordinator vouches for the certificate with SHA-256 "
+            + top.hex(),
+        List.of(
+            Step.run("ca", "chain", "--key", key, "-o", file),
+            Step.byHand("compare that with the parent CA's own copy, and use theirs if it differs"),
+            signing(key, "ca", "import", file, "--key", key)));
   }
 
   private List<Finding> findings() {
@@ -173,7 +173,7 @@ final class ChainFindings {
       steps.add(Step.run("ca", "chain", "--key", key, "-o", file));
       steps.add(Step.byHand("add its issuers' renewed certificates to " + file));
     }
-    steps.add(Step.run("ca", "import", file, "--key", key));
+    steps.add(signing(key, "ca", "import", file, "--key", key));
     return steps;
   }
 }

@@ -66,7 +66,7 @@ final class CopyFindings {
   static List<Step> importChain(String key) {
     return List.of(
         Step.byHand("put a published copy of its certificate and its issuers' into CHAIN"),
-        Step.run("ca", "import", "CHAIN", "--key", key));
+        AuthorityFindings.signing(key, "ca", "import", "CHAIN", "--key", key));
   }
 
   /**

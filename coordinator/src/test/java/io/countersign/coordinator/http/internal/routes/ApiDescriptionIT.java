@@ -3,6 +3,8 @@ package io.countersign.coordinator.http.internal.routes;
 import static io.countersign.coordinator.http.internal.routes.ApiFixture.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.protocol.internal.chain.KeyChain;
+import io.countersign.protocol.testing.TestChains;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -212,8 +214,10 @@ class ApiDescriptionIT {
     calls.put(
         "showFormerChain",
         () -> {
-          String chain = api.send("/v1/keys/main/chain", "", "").body();
-          api.send("/v1/keys/main/chain", chain.replaceFirst("(?s)\\[(.*)]", "[$1,$1]"), "");
+          Octets root =
+              Octets.of(json(api.send("/v1/keys/main/chain", "", "")).at("/chain/0").binaryValue());
+          KeyChain twice = TestChains.approved(RING, 1, List.of(root, root));
+          json(api.send("/v1/keys/main/chain", new String(Json.write(twice.body()), StandardCharsets.UTF_8), ""));
           return api.send("/v1/keys/main/former-chain", "", "");
         });
     TestPeople people = new TestPeople(RING);

@@ -5,6 +5,11 @@ import static io.countersign.protocol.testing.TestCrls.crl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Optional;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.internal.chain.ChainApproval;
+import io.countersign.protocol.internal.chain.KeyChain;
+import io.countersign.protocol.testing.TestChains;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
@@ -229,14 +234,21 @@ class CaApiIT {
   }
 
   @Test
-  void anImportIsCheckedAndReplacesTheChain() throws Exception {
-    JsonNode root = get("/certificates/1").get("certificate");
-    String alone = "{\"chain\": [%s]}".formatted(root);
+  void onlyANewerApprovalReplacesTheChain() throws Exception {
+    Octets root = Octets.of(get("/certificates/1").get("certificate").binaryValue());
+    KeyChain alone = new KeyChain(List.of(root));
+    List<Octets> twice = List.of(root, root);
+    KeyChain approved = signedByTheRing(ChainApproval.of(5, twice));
 
-    assertThat(api.send("/v1/keys/swa/chain", alone, "").body()).contains("ca:chain");
-    json(api.send(KEY + "/chain", "{\"chain\": [%s, %s]}".formatted(root, root), ""));
-    assertThat(get("/chain").get("chain")).hasSize(2);
-    json(api.send(KEY + "/chain", alone, ""));
+    assertThat(api.send("/v1/keys/swa/chain", body(alone), "").body()).contains("ca:chain");
+    assertUnapproved(new KeyChain(twice));
+    json(api.send(KEY + "/chain", body(approved), ""));
+    assertThat(get("/chain").get("approval").asText()).isEqualTo(approved.approval().orElseThrow());
+    assertUnapproved(alone);
+    assertUnapproved(new KeyChain(List.of(root), approved.approval()));
+    assertUnapproved(TestChains.approved(RING, 4, List.of(root)));
+    json(api.send(KEY + "/chain", body(TestChains.approved(RING, 6, List.of(root))), ""));
+    assertUnapproved(approved);
     assertThat(get("/chain").get("chain")).hasSize(1);
     assertThat(get("/former-chain").get("chain")).hasSize(2);
     assertThat(get("/former-chain?back=2").get("chain")).hasSize(1);
@@ -249,6 +261,26 @@ class CaApiIT {
       }
       assertThat(log.toString().lines()).filteredOn(l -> l.contains("chain-imported")).hasSize(2);
     }
+  }
+
+  private static KeyChain signedByTheRing(ChainApproval approval) throws Exception {
+    Jws.Unsigned input = approval.unsigned(PUBLIC);
+    String name = ChainApproval.title(TestRing.MAIN);
+    SignedRequest request =
+        TestPurposes.request(RING, TestRing.MAIN, "admin", name, input.octets(), Instant.now());
+    assertThat(post(request, input.octets()).statusCode()).isEqualTo(202);
+    byte[] signature = approve(request).get("signature").binaryValue();
+    return new KeyChain(approval.chain(), Optional.of(input.with(signature).text()));
+  }
+
+  private static void assertUnapproved(KeyChain chain) throws Exception {
+    JsonNode before = get("/chain");
+    assertThat(api.send(KEY + "/chain", body(chain), "").body()).contains("ca:unapproved");
+    assertThat(get("/chain")).isEqualTo(before);
+  }
+
+  private static String body(KeyChain chain) {
+    return new String(Json.write(chain.body()), StandardCharsets.UTF_8);
   }
 
   @Test

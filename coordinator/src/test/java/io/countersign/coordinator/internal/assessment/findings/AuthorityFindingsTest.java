@@ -39,21 +39,20 @@ class AuthorityFindingsTest {
     Optional<Crl> crl = Optional.of(crl(-1, 29));
     CopyStanding copies = CopyStanding.NONE;
     boolean readable = true;
-    Optional<Instant> replaced = Optional.empty();
     Observed<List<String>> ahead = Observed.of(List.of());
     Optional<Observed<Served>> served = Optional.empty();
     Optional<Observed<Acme>> acme = Optional.empty();
 
     Key(String name, String signer, int days) {
       this.name = name;
-      this.chain = Optional.of(new Chain("CN=" + name + " CA", day(days), day(days), signer));
+      this.chain = Optional.of(new Chain("CN=" + name + " CA", day(days), day(days), signer, Optional.empty()));
     }
 
     Authority facts() {
       Optional<CaUrls> urls = served.map(any -> new CaUrls("http://pki.test", name));
       return new Authority(
           new Terms(name, purposes, maxLifetime, urls, acme.isPresent()),
-          readable ? Observed.of(new Stored(chain, crl, replaced)) : Observed.unknown("no answer"),
+          readable ? Observed.of(new Stored(chain, crl)) : Observed.unknown("no answer"),
           Optional.of(
               new Observed<>(
                   ahead.value().map(names -> new AuthorityFacts.Compared(names, copies)),
@@ -113,7 +112,7 @@ class AuthorityFindingsTest {
   void anAcmeKeyStopsTwoHoursBeforeItsChainEnds() {
     Key acme = acme(1, SERVER);
     Instant end = NOW.plus(Duration.ofHours(1));
-    acme.chain = Optional.of(new Chain("CN=acme", end, end, "root"));
+    acme.chain = Optional.of(new Chain("CN=acme", end, end, "root", Optional.empty()));
     only("ca-certificate-expired, authority acme, needs-step", root, acme);
     acme.acme = Optional.empty();
     only("ca-certificate-expiring, authority acme, advice", root, acme);
@@ -142,7 +141,7 @@ class AuthorityFindingsTest {
             "ca import sub-2030-01-01.pem --key sub");
     sub.purposes = List.of("x509", "crl", "csr");
     assertThat(only(expired, sub)).hasSize(2);
-    sub.chain = Optional.of(new Chain("CN=sub", day(-1), day(900), ""));
+    sub.chain = Optional.of(new Chain("CN=sub", day(-1), day(900), "", Optional.empty()));
     assertThat(only(expired, sub)).noneMatch(line -> line.contains("csr"));
   }
 
@@ -304,10 +303,12 @@ class AuthorityFindingsTest {
   }
 
   @Test
-  void aReplacedChainIsReportedForTwoWeeks() {
-    root.replaced = Optional.of(day(-13));
-    only("ca-chain-replaced, authority root, advice", root);
-    root.replaced = Optional.of(day(-15));
-    assertThat(found(root)).isEmpty();
+  void anUnapprovedChainIsAdviceWithItsCure() {
+    Octets top = Octets.of(new byte[] {1, 2});
+    root.chain = Optional.of(new Chain("CN=root", day(900), day(900), "", Optional.of(top)));
+    assertThat(only("ca-chain-unapproved, authority root, advice", root))
+        .containsExactly(
+            "ca chain --key root -o root-chain-2030-01-01.pem",
+            "ca import root-chain-2030-01-01.pem --key root");
   }
 }

@@ -25,7 +25,7 @@ public interface Searches {
 
   Inventory inventory();
 
-  /** Returns a warning if the chain has certificates that no key of the ring has signed. */
+  /** Returns a warning if nobody has approved these certificates, which end with the CA's chain. */
   List<String> chainWarnings(List<X509Certificate> chain);
 
   /** Has the database compared with the devices; empty if the coordinator cannot do that. */

@@ -1,5 +1,6 @@
 package io.countersign.deploy.console.internal;
 
+import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.ClientException;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.internal.Drafts;
@@ -31,6 +32,7 @@ final class CaCalls {
   private final Consumer<WebRoute.Call> admission;
   private final Database database;
   private final Clock clock;
+  private final ChainMemory chains = new ChainMemory(Optional.empty());
 
   /** Each call may hold a CRL of 8 MiB in a node's small heap. */
   private final Semaphore running = new Semaphore(2, true);
@@ -140,7 +142,7 @@ final class CaCalls {
     Posted posted = Posted.of(call.body().read());
     running.acquire();
     try (CertificateAuthority ca =
-        Drafts.get().authority(ring, posted.text("key"), path -> read(path, call), clock)) {
+        Drafts.get().authority(ring, posted.text("key"), path -> read(path, call), chains, clock)) {
       return Reply.json(work.answer(new Call(posted, ca, ring, clock.instant())));
     } catch (IllegalArgumentException e) {
       throw new Refusal(400, "ca", String.valueOf(e.getMessage()), e);

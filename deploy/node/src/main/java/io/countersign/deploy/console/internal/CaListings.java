@@ -1,5 +1,6 @@
 package io.countersign.deploy.console.internal;
 
+import java.util.function.UnaryOperator;
 import io.countersign.client.ca.Revocation;
 import io.countersign.client.ca.internal.CertificateListing;
 import io.countersign.client.ca.internal.CertificateListing.State;
@@ -99,20 +100,23 @@ final class CaListings {
 
   static File file(CaCalls.Call call) throws InterruptedException {
     return switch (call.posted().text("part")) {
-      case "root" -> issuers(call, "-root.pem", List.of(root(call)));
-      case "chain" -> issuers(call, "-chain.pem", call.ca().chain());
+      case "root" -> issuers(call, "-root.pem", chain -> List.of(root(call, chain)));
+      case "chain" -> issuers(call, "-chain.pem", chain -> chain);
       case "public-key" -> new File(call.key() + ".pub", publicKey(call));
       case "certificate" -> certificate(call);
       default -> throw Posted.malformed("part", "root, chain, public-key or certificate");
     };
   }
 
-  private static File issuers(CaCalls.Call call, String suffix, List<X509Certificate> chain) {
-    return new File(call.key() + suffix, pem(chain), Searches.of(call.ca()).chainWarnings(chain));
+  private static File issuers(
+      CaCalls.Call call, String suffix, UnaryOperator<List<X509Certificate>> part)
+      throws InterruptedException {
+    List<X509Certificate> chain = call.ca().chain();
+    return new File(
+        call.key() + suffix, pem(part.apply(chain)), Searches.of(call.ca()).chainWarnings(chain));
   }
 
-  private static X509Certificate root(CaCalls.Call call) throws InterruptedException {
-    List<X509Certificate> chain = call.ca().chain();
+  private static X509Certificate root(CaCalls.Call call, List<X509Certificate> chain) {
     X509Certificate last = chain.get(chain.size() - 1);
     if (!last.getSubjectX500Principal().equals(last.getIssuerX500Principal())) {
       throw new IllegalArgumentException(

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 /**
  * What a document says, worked out from its bytes alone. All text is safe to display.
  *
- * @param kind {@code record}, {@code key-revision}, {@code consent}, {@code text}, {@code binary},
+ * @param kind {@code record}, {@code key-revision}, {@code consent}, {@code ca-chain}, {@code text}, {@code binary},
  *     {@code unseen}, {@code signing-input}, or the purpose of a typed content, such as {@code
  *     x509}
  * @param title what the document is, in one line that holds no free text of the document

@@ -1,5 +1,6 @@
 package io.countersign.coordinator.http.internal.routes;
 
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.Part;
 import io.countersign.deploy.fuzz.Scene;
@@ -19,7 +20,7 @@ public final class BodyParts {
         List.of(
             new RecordRoutes.RecordBody("a.b.c"),
             new MandateCalls.EndBody("a.b.c"),
-            new CaRoutes.ChainBody(List.of(some)),
+            new KeyChain.Body(List.of(some), "a.b.c"),
             new AttachmentRoutes.AttachmentBody(some),
             new TokenRoutes.TokenBody("ci", some.sha256().hex(), "read", 9),
             question,

@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.hosts.survey;
 
+import io.countersign.protocol.internal.chain.KeyChain;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.client.ClientException;
 import io.countersign.client.ca.internal.DeviceCrls;
@@ -41,10 +42,6 @@ import java.util.function.BiFunction;
 public final class AuthoritySurvey {
   private static final int NOT_FOUND = 404;
   private static final String STORAGE_FAILS = "journal-unwritable";
-
-  private record ChainBody(List<Octets> chain) {}
-
-  private record FormerChainBody(long replaced) {}
 
   private record Asked(
       Terms terms,
@@ -181,12 +178,8 @@ public final class AuthoritySurvey {
         get(key, "chain")
             .map(
                 json ->
-                    Chain.of(Json.readIgnoringUnknown("api", json, ChainBody.class).chain(), ring));
-    Optional<Instant> replaced =
-        get(key, "former-chain")
-            .map(json -> Json.readIgnoringUnknown("api", json, FormerChainBody.class))
-            .map(former -> Instant.ofEpochSecond(former.replaced()));
-    return Observed.of(new Stored(chain, withCrl ? crl(key) : Optional.empty(), replaced));
+                    Chain.of(Json.readIgnoringUnknown("api", json, KeyChain.Body.class).toChain(), ring));
+    return Observed.of(new Stored(chain, withCrl ? crl(key) : Optional.empty()));
   }
 
   /** Gives a publisher some seconds to notice a new CRL. */

@@ -49,7 +49,11 @@ final class CaChainCommand implements Callable<Integer> {
     boolean toFile = !output.equals(OutputFile.STANDARD_OUTPUT);
     try (CertificateAuthority ca = options.open()) {
       List<X509Certificate> chain = former.isPresent() ? ca.formerChain(former.get()) : ca.chain();
-      Searches.of(ca).chainWarnings(chain).forEach(Console::say);
+      if (former.isPresent()) {
+        Console.say("warning: only the coordinator vouches for a former chain: publish none of it");
+      } else {
+        Searches.of(ca).chainWarnings(chain).forEach(Console::say);
+      }
       byte[] pem = CertificateText.pem(chain);
       if (toFile || !options.json()) {
         options.output(output, force, List.of()).write(Octets.of(pem));

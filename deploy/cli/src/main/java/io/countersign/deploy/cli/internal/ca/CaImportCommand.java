@@ -1,5 +1,6 @@
 package io.countersign.deploy.cli.internal.ca;
 
+import io.countersign.client.ca.CaResult;
 import io.countersign.client.ca.CertificateAuthority;
 import io.countersign.client.ca.internal.ChainRemarks;
 import io.countersign.deploy.cli.ExitCode;
@@ -20,12 +21,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "import",
     description = {
-      "Store the CA certificate that a parent issued for a key.",
+      "Store the CA certificate that a parent issued for a key, once the key's approvers agree.",
       "Example: countersign ca import sub.pem root.pem --key sub"
     },
     mixinStandardHelpOptions = true)
 final class CaImportCommand implements Callable<Integer> {
   @Mixin private CaOptions options = new CaOptions();
+
+  @Mixin private CaSigning signing = new CaSigning();
 
   @Parameters(
       arity = "1..*",
@@ -48,16 +51,19 @@ final class CaImportCommand implements Callable<Integer> {
       certificates.addAll(CertificateAuthority.readCertificates(file));
     }
     try (CertificateAuthority ca = options.open()) {
-      List<X509Certificate> chain = ca.importChain(certificates, rename);
-      ChainRemarks.of(certificates, chain).forEach(Console::say);
-      if (options.json()) {
-        Console.json(
-            Map.of("exit", 0, "chain", chain.stream().map(CertificateText::fields).toList()));
-      } else {
-        Console.print(
-            "key " + options.key() + " is a CA: " + CertificateText.sentence(chain.get(0)));
+      CaResult<List<X509Certificate>> result = signing.run(ca.chainImport(certificates, rename));
+      result.value().ifPresent(chain -> ChainRemarks.of(certificates, chain).forEach(Console::say));
+      if (result.value().isEmpty() || options.json()) {
+        return CaSigning.report(
+            result,
+            "",
+            options.json(),
+            chain -> Map.of("chain", chain.stream().map(CertificateText::fields).toList()));
       }
+      Console.print(
+          "key %s is a CA: %s"
+              .formatted(options.key(), CertificateText.sentence(result.value().get().get(0))));
+      return ExitCode.DONE.code();
     }
-    return ExitCode.DONE.code();
   }
 }

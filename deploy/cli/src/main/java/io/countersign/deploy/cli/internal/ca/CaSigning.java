@@ -60,6 +60,16 @@ final class CaSigning {
   <T> CaResult<T> run(CaOperation<T> operation, Optional<Path> pending, CaOperation.Sink<T> sink)
       throws IOException, InterruptedException {
     pending.ifPresent(operation::pendingFile);
+    return submit(operation, pending.map(Path::toString), sink);
+  }
+
+  /** Runs an operation that keeps its own request, and has no output. */
+  <T> CaResult<T> run(CaOperation<T> operation) throws IOException, InterruptedException {
+    return submit(operation, Optional.of("the requester's directory"), value -> {});
+  }
+
+  private <T> CaResult<T> submit(CaOperation<T> operation, Optional<String> pending, CaOperation.Sink<T> sink)
+      throws IOException, InterruptedException {
     CaResult<T> result =
         operation.options(options.signing()).onProgress(Console::say).run(options.waitTime(), sink);
     if (result.value().isEmpty()) {
@@ -98,7 +108,7 @@ final class CaSigning {
     return exit.code();
   }
 
-  private static void explain(RequestStatus status, Optional<Path> pending) {
+  private static void explain(RequestStatus status, Optional<String> pending) {
     String request = "request " + status.id();
     if (status.hasEnded()) {
       Console.say(request + " is " + status.state() + ": " + status.reason());

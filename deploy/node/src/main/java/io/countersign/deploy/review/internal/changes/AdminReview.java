@@ -1,5 +1,7 @@
 package io.countersign.deploy.review.internal.changes;
 
+import io.countersign.deploy.review.internal.certificates.ChainReview;
+import io.countersign.protocol.internal.chain.ChainApproval;
 import io.countersign.coordinator.internal.survival.AcceptedLoss;
 import io.countersign.deploy.review.internal.Change;
 import io.countersign.deploy.review.internal.Headline;
@@ -26,7 +28,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** Reviews the documents that change a ring: records, key revisions and owners' consents. */
+/** Reviews the documents that change a ring: records, key revisions, consents and CA chains. */
 public final class AdminReview {
 
   /** So many of the longest names fit into a warning. */
@@ -39,6 +41,10 @@ public final class AdminReview {
     try {
       if (request.key().equals(RingRecord.SWA)) {
         return record(ring, request, bytes, page);
+      }
+      if (ChainApproval.isClaimed(bytes)) {
+        return ChainReview.of(
+            request.key(), ChainApproval.requireRequest(key(ring, request), request, bytes), page);
       }
       return OwnerConsent.isConsent(bytes)
           ? consent(ring, request, bytes, page)
@@ -123,10 +129,13 @@ public final class AdminReview {
         changes);
   }
 
+  private static Ring.KeySet key(Ring ring, SigningRequest request) {
+    return ring.key(request.key())
+        .orElseThrow(() -> new EvidenceException("request:key", "no key " + request.key()));
+  }
+
   private static Review revision(Ring ring, SigningRequest request, byte[] bytes, Page page) {
-    Ring.KeySet key =
-        ring.key(request.key())
-            .orElseThrow(() -> new EvidenceException("request:key", "no key " + request.key()));
+    Ring.KeySet key = key(ring, request);
     KeyRevision.requireRequest(key, request, bytes);
     // The parser requires a signature.
     String text = new String(bytes, StandardCharsets.US_ASCII) + ".AA";

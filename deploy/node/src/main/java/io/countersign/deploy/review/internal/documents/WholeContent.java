@@ -1,5 +1,6 @@
 package io.countersign.deploy.review.internal.documents;
 
+import io.countersign.deploy.review.internal.certificates.ChainReview;
 import io.countersign.client.internal.format.FormatText;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.formats.ForeignTrailer;
@@ -57,7 +58,7 @@ public final class WholeContent {
               && !OF_HASHES.matcher(new String(bytes, StandardCharsets.ISO_8859_1)).find();
       case "signing-input", "jws" ->
           isKeySignature(ring, request, content, review) || showsFile(ring, request, content);
-      case "record", "consent", "key-revision" -> kind == RequestKind.ADMIN;
+      case "record", "consent", "key-revision", ChainReview.KIND -> kind == RequestKind.ADMIN;
       case "csr" ->
           kind == RequestKind.CSR
               || ring.key(request.key())

@@ -1,5 +1,13 @@
-package io.countersign.coordinator.internal.ca;
+package io.countersign.protocol.internal.chain;
 
+import org.bouncycastle.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import io.countersign.protocol.evidence.internal.form.MayLack;
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.security.PublicKey;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.text.Printable;
@@ -21,29 +29,46 @@ import org.bouncycastle.asn1.DERSequence;
  * A key's own certificate, followed by those of its issuers.
  *
  * @param certificates in DER
+ * @param approval the compact JWS of a {@link ChainApproval}, which {@link ChainTrust} verifies
  */
-public record KeyChain(List<Octets> certificates) {
-  private static final String CHECK = "ca:chain";
+public record KeyChain(List<Octets> certificates, Optional<String> approval) {
+  public static final String CHECK = "ca:chain";
   private static final int LENGTH_MAX = 10;
   private static final int CERTIFICATE_BYTES_MAX = 64 * 1024;
+
+  /** A chain in the API. */
+  @MayLack("approval")
+  @JsonInclude(JsonInclude.Include.NON_NULL)
+  public record Body(List<Octets> chain, @Nullable String approval) {
+    public KeyChain toChain() {
+      return new KeyChain(chain, Optional.ofNullable(approval));
+    }
+  }
 
   public KeyChain {
     certificates = List.copyOf(certificates);
   }
 
+  public KeyChain(List<Octets> certificates) {
+    this(certificates, Optional.empty());
+  }
+
+  public Body body() {
+    return new Body(certificates, approval.orElse(null));
+  }
+
   /**
    * Requires that the first certificate is for the key, and that each is signed by the next.
-   * Relying parties decide whether they trust the last one.
    *
    * @throws EvidenceException {@code ca:chain}
    */
-  void requireOf(Ring.KeySet key) {
+  public void requireOf(Ring.KeySet key) {
     if (certificates.isEmpty() || certificates.size() > LENGTH_MAX) {
       throw new EvidenceException(
           CHECK,
           "a chain has 1 to %d certificates, got %d".formatted(LENGTH_MAX, certificates.size()));
     }
-    if (!isFor(read(0), key)) {
+    if (!isFor(key.verificationKey())) {
       throw new EvidenceException(
           CHECK,
           "the first certificate is not for key %s: put the key's own certificate first"
@@ -60,12 +85,12 @@ public record KeyChain(List<Octets> certificates) {
   }
 
   /** Returns true if this is just a self-signed CA certificate of the key. */
-  boolean isRootOf(Ring.KeySet key) {
+  public boolean isRootOf(Ring.KeySet key) {
     try {
       X509Certificate own = read(0);
       return certificates.size() == 1
           && own.getBasicConstraints() >= 0
-          && isFor(own, key)
+          && isFor(key.verificationKey())
           && ChainCertificates.isIssuedBy(own, own);
     } catch (EvidenceException unreadable) {
       return false;
@@ -87,41 +112,57 @@ public record KeyChain(List<Octets> certificates) {
     }
   }
 
+  /** Reads a certificate of a chain that has passed {@link #requireOf}. */
+  public static X509Certificate read(Octets der) {
+    try {
+      return ChainCertificates.read(der);
+    } catch (CertificateException e) {
+      throw new EvidenceException(CHECK, "the chain holds something that is no certificate");
+    }
+  }
+
   /** Returns the earliest end of its certificates, in seconds since 1970. */
   public long notAfter() {
-    long end = Long.MAX_VALUE;
-    for (Octets der : certificates) {
-      try {
-        end = Math.min(end, ChainCertificates.read(der).getNotAfter().toInstant().getEpochSecond());
-      } catch (CertificateException e) {
-        throw new IllegalStateException("a stored chain holds no certificate", e);
-      }
-    }
-    return end;
+    return certificates.stream()
+        .mapToLong(der -> read(der).getNotAfter().toInstant().getEpochSecond())
+        .min()
+        .orElse(Long.MAX_VALUE);
   }
 
-  private static boolean isFor(X509Certificate certificate, Ring.KeySet key) {
-    return MessageVerifier.certifies(certificate, key.verificationKey());
+  boolean isFor(PublicKey key) {
+    return !certificates.isEmpty() && MessageVerifier.certifies(read(0), key);
   }
 
-  /** Returns the stored form: a SEQUENCE with each certificate in an OCTET STRING. */
-  Octets encode() throws IOException {
+  /** Returns the stored form: a SEQUENCE of certificates in OCTET STRINGs, then the approval. */
+  public Octets encode() {
     ASN1EncodableVector all = new ASN1EncodableVector();
     certificates.forEach(der -> all.add(new DEROctetString(der.toByteArray())));
-    return Octets.of(new DERSequence(all).getEncoded());
+    try {
+      return Octets.of(
+          Arrays.concatenate(
+              new DERSequence(all).getEncoded(),
+              approval.orElse("").getBytes(StandardCharsets.US_ASCII)));
+    } catch (IOException e) {
+      throw new UncheckedIOException("a chain has no encoding", e);
+    }
   }
 
-  static KeyChain decode(Octets stored) {
+  public static KeyChain decode(Octets stored) {
     List<Octets> certificates = new ArrayList<>();
+    ByteBuffer in = stored.asBuffer();
     // Level by level, because a device's copy may be nested to any depth.
-    ByteBuffer all = contents(stored.asBuffer());
+    ByteBuffer all = contents(in);
     while (all.hasRemaining()) {
       ByteBuffer one = contents(all);
       byte[] der = new byte[one.remaining()];
       one.get(der);
       certificates.add(Octets.of(der));
     }
-    return new KeyChain(certificates);
+    return new KeyChain(
+        certificates,
+        in.hasRemaining()
+            ? Optional.of(StandardCharsets.US_ASCII.decode(in).toString())
+            : Optional.empty());
   }
 
   private static ByteBuffer contents(ByteBuffer in) {
