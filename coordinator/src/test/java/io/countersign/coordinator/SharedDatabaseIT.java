@@ -3,8 +3,6 @@ package io.countersign.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.protocol.internal.chain.ChainTrust;
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.internal.ca.CaDatabase;
 import io.countersign.coordinator.internal.ca.CaService;
 import io.countersign.coordinator.internal.retention.ArchiveBatch;
@@ -21,6 +19,8 @@ import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.chain.ChainTrust;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.offline.EvidenceFile;
@@ -267,7 +267,10 @@ class SharedDatabaseIT {
         assertThat(takes(next)).isTrue();
         CaService stale = CaService.get(deposed.system());
         KeyChain chain = TestCoordinator.await(stale.lookUp(db -> db.chain(key))).orElseThrow();
-        assertThatThrownBy(() -> TestCoordinator.await(stale.importChain(key, chain, ChainTrust.of(made.ring()), "operator")))
+        assertThatThrownBy(
+                () ->
+                    TestCoordinator.await(
+                        stale.importChain(key, chain, ChainTrust.of(made.ring()), "operator")))
             .hasMessageContaining("another coordinator answers");
       }
       assertThat(new SharedJournal(second).requests().open()).isEmpty();

@@ -1,9 +1,9 @@
 package io.countersign.coordinator.internal.ca;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package io.countersign.coordinator.internal.ca;
 
-import io.countersign.protocol.internal.chain.ChainTrust;
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.internal.retention.ArchiveCopies;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.chain.ChainTrust;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.internal.inventory.X509Facts;

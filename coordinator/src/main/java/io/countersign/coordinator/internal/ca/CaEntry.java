@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.ca;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.evidence.internal.form.Versions;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,7 +1,5 @@
 package io.countersign.coordinator.internal.ca;
 
-import io.countersign.protocol.internal.chain.ChainTrust;
-import io.countersign.protocol.internal.chain.KeyChain;
 import akka.actor.AbstractExtensionId;
 import akka.actor.ClassicActorSystemProvider;
 import akka.actor.ExtendedActorSystem;
@@ -16,6 +14,8 @@ import io.countersign.coordinator.journal.internal.CaStorageSettings;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
+import io.countersign.protocol.internal.chain.ChainTrust;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CopyStanding;
 import io.countersign.protocol.internal.policy.LargeContent;

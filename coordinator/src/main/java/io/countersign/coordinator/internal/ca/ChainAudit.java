@@ -1,7 +1,7 @@
 package io.countersign.coordinator.internal.ca;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.log.GroupCommitter;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.thresholdrsa.Octets;

@@ -1,8 +1,8 @@
 package io.countersign.coordinator.internal.ca;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.internal.ca.CaService.Work;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.x509.CopyMessage;
 import io.countersign.protocol.internal.x509.CopyMessage.CopiesKept;
 import java.io.IOException;

@@ -2,11 +2,11 @@ package io.countersign.coordinator.internal.ca;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.internal.ca.DeviceCopies.State;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.internal.inventory.CopyStanding;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.countersign.coordinator.internal.ca;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.x509.CopyMessage.AskCopies;
 import io.countersign.protocol.internal.x509.CopyMessage.CopiesKept;
 import java.io.IOException;

@@ -1,12 +1,11 @@
 package io.countersign.coordinator.internal.ca;
 
-import java.time.Duration;
-import io.countersign.protocol.internal.chain.KeyChain;
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -67,10 +66,7 @@ public record FormerChain(int slot, Instant replaced, KeyChain chain) {
       return all.size();
     }
     FormerChain oldest = all.get(SLOTS - 1);
-    return (oldest.replaced.plus(RECENT).isBefore(now)
-            ? oldest
-            : all.get(SLOTS / 2))
-        .slot;
+    return (oldest.replaced.plus(RECENT).isBefore(now) ? oldest : all.get(SLOTS / 2)).slot;
   }
 
   private static Optional<Octets> intact(byte[] stored) {

@@ -138,7 +138,9 @@ public record OpenPgpStore(CaStorage storage, Ring ring, Log log) {
 
   private boolean isRevoked(Ring.KeySet key, String fingerprint) throws IOException {
     try {
-      return stored(key).filter(one -> one.revoked() && one.fingerprint().equals(fingerprint)).isPresent();
+      return stored(key)
+          .filter(one -> one.revoked() && one.fingerprint().equals(fingerprint))
+          .isPresent();
     } catch (EvidenceException damaged) {
       return false; // To replace it is the cure.
     }

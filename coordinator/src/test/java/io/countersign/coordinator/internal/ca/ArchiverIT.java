@@ -5,12 +5,12 @@ import static io.countersign.coordinator.internal.retention.ArchiveCopies.ALONE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.Rings;
 import io.countersign.coordinator.internal.retention.ArchiveCopies;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.inventory.CertificateFacts;
 import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CertificateType;

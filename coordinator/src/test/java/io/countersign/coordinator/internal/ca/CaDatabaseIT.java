@@ -4,13 +4,13 @@ import static io.countersign.protocol.testing.TestCrls.crl;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.Rings;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.x509.Certificates;
 import io.countersign.protocol.internal.x509.SignedDer;
 import io.countersign.protocol.testing.TestCrls;

@@ -3,12 +3,12 @@ package io.countersign.coordinator.internal.ca;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.Rings;
 import io.countersign.protocol.engine.Engines;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.Role;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.internal.inventory.CopyStanding;
 import io.countersign.protocol.internal.x509.CopyMessage;
@@ -236,7 +236,8 @@ class CopyExchangeTest implements CopyParties {
   @Test
   void anOldDatabaseTakesTheLaterChainWithItsApproval() throws IOException {
     sign(TestCrls.root(KEY.publicKey()));
-    KeyChain later = new KeyChain(List.of(listed().get(0), listed().get(0)), Optional.of("its.approval.jws"));
+    KeyChain later =
+        new KeyChain(List.of(listed().get(0), listed().get(0)), Optional.of("its.approval.jws"));
     start("second", ALL);
     database.replaceChain(KEY, later);
     assertThat(exchange.deposit(KEY)).isCompleted();

@@ -3,9 +3,9 @@ package io.countersign.coordinator.internal.ca;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.coordinator.Rings;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.math.BigInteger;

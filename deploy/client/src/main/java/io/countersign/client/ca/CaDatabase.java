@@ -1,23 +1,18 @@
 package io.countersign.client.ca;
 
-import io.countersign.protocol.internal.chain.KeyChain;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.client.ClientException;
 import io.countersign.client.ca.internal.DeviceCrls;
 import io.countersign.client.ca.internal.Inventory;
 import io.countersign.client.internal.CrlAnswer;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.internal.text.Causes;
 import java.math.BigInteger;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.Base64;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -79,7 +74,9 @@ final class CaDatabase {
   private Issuer issuerOf(KeyChain chain) {
     return Issuer.of(
         key,
-        chain.certificates().stream().map(der -> Der.foreignCertificate(der.toByteArray())).toList());
+        chain.certificates().stream()
+            .map(der -> Der.foreignCertificate(der.toByteArray()))
+            .toList());
   }
 
   /**

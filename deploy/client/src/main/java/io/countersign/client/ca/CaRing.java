@@ -1,15 +1,14 @@
 package io.countersign.client.ca;
 
-import io.countersign.client.ca.internal.ChainMemory;
-import io.countersign.protocol.internal.chain.ChainTrust;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.AccessPolicy;
+import io.countersign.protocol.internal.chain.ChainTrust;
 import java.nio.file.Path;
-import java.security.PublicKey;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,15 +1,13 @@
 package io.countersign.client.ca;
 
-import java.io.UncheckedIOException;
-import io.countersign.protocol.evidence.Purposes;
-import io.countersign.client.internal.PendingFile;
-import io.countersign.client.RequestStatus;
 import io.countersign.client.ClientException;
+import io.countersign.client.RequestStatus;
 import io.countersign.client.ca.internal.DeviceCrls;
 import io.countersign.client.ca.internal.Drafts;
 import io.countersign.client.ca.internal.Inventory;
 import io.countersign.client.ca.internal.PkiFile;
 import io.countersign.client.ca.internal.Searches;
+import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.RingAccess;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.Name;
@@ -17,6 +15,7 @@ import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -54,8 +53,8 @@ import java.util.function.Function;
  * }</pre>
  *
  * <p>Bad input is an {@link IllegalArgumentException} that says why. Calls throw {@link
- * ClientException} if no coordinator is reachable or the ring rejects them,
- * with the code {@code bad-signature} if an answer does not verify.
+ * ClientException} if no coordinator is reachable or the ring rejects them, with the code {@code
+ * bad-signature} if an answer does not verify.
  */
 public final class CertificateAuthority implements AutoCloseable {
   static {

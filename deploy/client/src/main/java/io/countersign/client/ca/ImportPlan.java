@@ -1,7 +1,7 @@
 package io.countersign.client.ca;
 
-import io.countersign.client.internal.Prepared;
 import io.countersign.client.ClientException;
+import io.countersign.client.internal.Prepared;
 import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.internal.chain.ChainApproval;
 import io.countersign.protocol.internal.chain.KeyChain;
@@ -36,7 +36,8 @@ record ImportPlan(CaRing ring, CaDatabase database, Issuer next, boolean rename,
   public Optional<List<X509Certificate>> finished() throws InterruptedException {
     Optional<KeyChain> present = present();
     Optional<X509Certificate> own = present.map(one -> KeyChain.read(one.certificates().get(0)));
-    if (!rename && own.filter(one -> !Der.structure(one).getSubject().equals(next.name())).isPresent()) {
+    if (!rename
+        && own.filter(one -> !Der.structure(one).getSubject().equals(next.name())).isPresent()) {
       throw new IllegalArgumentException(
           "key %s is the CA '%s', and its CRLs would not cover earlier certificates under a new name: have that name certified, or add --rename"
               .formatted(database.key().name(), Issuer.subject(own.get())));

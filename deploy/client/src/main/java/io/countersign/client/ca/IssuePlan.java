@@ -3,7 +3,6 @@ package io.countersign.client.ca;
 import io.countersign.client.ClientException;
 import io.countersign.client.internal.Prepared;
 import io.countersign.client.internal.SigningKey;
-import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.limits.CaUrls;
 import io.countersign.protocol.internal.policy.NameLimits;

@@ -1,9 +1,8 @@
 package io.countersign.client.ca;
 
-import io.countersign.client.ca.internal.ChainMemory;
-import io.countersign.protocol.internal.chain.ChainTrust;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.ca.internal.Drafts;
 import io.countersign.client.ca.internal.PkiFile;
 import io.countersign.client.internal.Answer;
@@ -12,9 +11,9 @@ import io.countersign.client.internal.SigningKey;
 import io.countersign.deploy.config.internal.TextFile;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.chain.ChainTrust;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Clock;
@@ -29,7 +28,8 @@ final class OwnDrafts implements Drafts {
   private static final Path INPUT = Path.of("the input");
 
   @Override
-  public CertificateAuthority authority(Ring ring, String key, Reader reader, ChainMemory memory, Clock clock) {
+  public CertificateAuthority authority(
+      Ring ring, String key, Reader reader, ChainMemory memory, Clock clock) {
     return new CertificateAuthority(
         new ReadOnlyRing(ring, reader, memory), key, clock, new SecureRandom(), () -> {});
   }

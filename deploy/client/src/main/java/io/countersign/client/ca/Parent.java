@@ -1,12 +1,11 @@
 package io.countersign.client.ca;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.internal.limits.Bound;
+import io.countersign.protocol.internal.chain.KeyChain;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 

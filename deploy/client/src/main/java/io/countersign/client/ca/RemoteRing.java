@@ -1,10 +1,9 @@
 package io.countersign.client.ca;
 
-import io.countersign.client.ca.internal.ChainMemory;
-import io.countersign.protocol.internal.chain.ChainTrust;
 import io.countersign.client.ClientException;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.Batches;
 import io.countersign.client.internal.PendingFile;
@@ -14,8 +13,8 @@ import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.SignedRequest;
+import io.countersign.protocol.internal.chain.ChainTrust;
 import java.nio.file.Path;
-import java.security.PublicKey;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.countersign.client.ca;
 
-import io.countersign.client.internal.CheckCodes;
 import io.countersign.client.ClientException;
 import io.countersign.client.ca.internal.NameText;
+import io.countersign.client.internal.CheckCodes;
 import io.countersign.protocol.internal.chain.ChainTrust;
 import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.thresholdrsa.Octets;

@@ -3,11 +3,11 @@ package io.countersign.client.ca;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.ClientException;
 import io.countersign.client.FormatException;
 import io.countersign.client.ca.internal.CertificateListing;
 import io.countersign.client.ca.internal.CertificateListing.State;
+import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.ca.internal.Constraints;
 import io.countersign.client.ca.internal.Drafts;
 import io.countersign.client.ca.internal.OcspStatus;
@@ -781,10 +781,10 @@ class CertificateAuthorityIT {
   @Test
   void permittedDomainsExcludeIpAddresses() {
     CertificateOptions options = INTERMEDIATE.withPermittedDomains(List.of("example.com"));
-      Constraints constraints =
-          Constraints.of(done(ca.issue(KEY.withSubject("CN=Sub"), options)).get(0));
-      assertThat(constraints.allow(Names.alternative("IP:192.0.2.1"))).isFalse();
-      assertThat(constraints.allow(Names.alternative("DNS:example.org"))).isFalse();
+    Constraints constraints =
+        Constraints.of(done(ca.issue(KEY.withSubject("CN=Sub"), options)).get(0));
+    assertThat(constraints.allow(Names.alternative("IP:192.0.2.1"))).isFalse();
+    assertThat(constraints.allow(Names.alternative("DNS:example.org"))).isFalse();
   }
 
   @Test

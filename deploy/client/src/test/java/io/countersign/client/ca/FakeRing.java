@@ -1,17 +1,17 @@
 package io.countersign.client.ca;
 
-import io.countersign.client.ca.internal.ChainMemory;
-import io.countersign.protocol.internal.chain.ChainTrust;
 import io.countersign.client.ClientException;
 import io.countersign.client.RequestStatus;
 import io.countersign.client.SigningOptions;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.internal.Answer;
 import io.countersign.client.internal.LocalSigner;
 import io.countersign.client.internal.PendingFile;
 import io.countersign.client.internal.SigningKey;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.chain.ChainTrust;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.nio.file.Path;
 import java.security.PublicKey;
@@ -75,7 +75,8 @@ final class FakeRing implements CaRing {
 
   @Override
   public ChainTrust trust() {
-    return new ChainTrust(SIGNERS.values().stream().<PublicKey>map(one -> one.key().publicKey()).toList());
+    return new ChainTrust(
+        SIGNERS.values().stream().<PublicKey>map(one -> one.key().publicKey()).toList());
   }
 
   @Override

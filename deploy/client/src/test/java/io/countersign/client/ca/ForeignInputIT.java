@@ -4,12 +4,12 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.client.ca.internal.ChainRemarks;
 import io.countersign.client.ca.internal.PkiFile;
 import io.countersign.client.ca.internal.SerialLookup;
 import io.countersign.client.ca.internal.Serials;
 import io.countersign.client.internal.LocalSigner;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.x509.PrincipalNames;
 import java.math.BigInteger;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.countersign.client.ca;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.ToBeSigned;
+import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.ca.internal.Inventory;
 import io.countersign.client.ca.internal.Searches;
 import io.countersign.client.internal.LocalSigner;

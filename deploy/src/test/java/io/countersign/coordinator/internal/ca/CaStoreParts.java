@@ -1,12 +1,12 @@
 package io.countersign.coordinator.internal.ca;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.deploy.fuzz.Entry;
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.Part;
 import io.countersign.deploy.fuzz.Scene;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.testing.TestRing;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;

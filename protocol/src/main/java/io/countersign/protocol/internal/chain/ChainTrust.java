@@ -88,7 +88,8 @@ public record ChainTrust(List<PublicKey> authorities) {
         .approval()
         .flatMap(text -> ChainApproval.verified(text, authorities))
         .filter(one -> one.chain().size() <= all.size())
-        .filter(one -> renews(one.chain(), all.subList(all.size() - one.chain().size(), all.size())));
+        .filter(
+            one -> renews(one.chain(), all.subList(all.size() - one.chain().size(), all.size())));
   }
 
   private boolean renews(List<Octets> before, List<Octets> after) {
@@ -97,8 +98,8 @@ public record ChainTrust(List<PublicKey> authorities) {
   }
 
   /**
-   * Returns true for the same certificate, or a later one that the same CA of the ring gave the same
-   * name and key. Either date may show that it is later, because issuers backdate by different
+   * Returns true for the same certificate, or a later one that the same CA of the ring gave the
+   * same name and key. Either date may show that it is later, because issuers backdate by different
    * amounts, and a renewal may be for a shorter time.
    */
   private boolean renews(Octets before, Octets after) {
@@ -126,7 +127,9 @@ public record ChainTrust(List<PublicKey> authorities) {
           whole.getSignatureAlgorithm().equals(whole.getTBSCertificate().getSignature())
               && whole.getSignature().getPadBits() == 0
               && Octets.of(whole.getEncoded(ASN1Encoding.DL)).equals(der);
-      return plain ? authorities.stream().filter(SignedDer.of(der)::isBy).findAny() : Optional.empty();
+      return plain
+          ? authorities.stream().filter(SignedDer.of(der)::isBy).findAny()
+          : Optional.empty();
     } catch (IOException | RuntimeException | StackOverflowError e) {
       // Bouncy Castle reports a wrong structure with many unchecked types, and recurses.
       return Optional.empty();

@@ -1,29 +1,29 @@
 package io.countersign.protocol.internal.chain;
 
-import org.bouncycastle.util.Arrays;
-import org.jspecify.annotations.Nullable;
-import io.countersign.protocol.evidence.internal.form.MayLack;
 import com.fasterxml.jackson.annotation.JsonInclude;
-import java.security.PublicKey;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
-import java.util.Optional;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Ring;
+import io.countersign.protocol.evidence.internal.form.MayLack;
 import io.countersign.protocol.internal.text.Printable;
 import io.countersign.protocol.internal.x509.ChainCertificates;
 import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.bouncycastle.asn1.ASN1EncodableVector;
 import org.bouncycastle.asn1.DEROctetString;
 import org.bouncycastle.asn1.DERSequence;
+import org.bouncycastle.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A key's own certificate, followed by those of its issuers.

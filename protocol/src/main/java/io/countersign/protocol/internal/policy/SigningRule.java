@@ -1,6 +1,5 @@
 package io.countersign.protocol.internal.policy;
 
-import io.countersign.protocol.internal.chain.ChainApproval;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.EvidenceException;
@@ -19,6 +18,7 @@ import io.countersign.protocol.evidence.internal.request.Grant;
 import io.countersign.protocol.evidence.internal.request.KeySignatures;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.evidence.internal.request.RequestKind;
+import io.countersign.protocol.internal.chain.ChainApproval;
 import io.countersign.protocol.internal.licence.Statement;
 import io.countersign.protocol.internal.unlock.UnlockDocument;
 import io.countersign.protocol.internal.unwrap.UnwrapDocument;
@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>a typed purpose: enclosed content that parses as that type. A card may not request a CA
  *       certificate, or one for the signing key.
  *   <li>{@code admin}: for the key swa, a ring record, which the caller then checks with {@link
- *       AdminDocument}; for any other key, that key's own {@link KeyRevision}, {@link
- *       OwnerConsent} or {@link ChainApproval}.
+ *       AdminDocument}; for any other key, that key's own {@link KeyRevision}, {@link OwnerConsent}
+ *       or {@link ChainApproval}.
  *   <li>{@code batch} or {@code grant}: a {@link Mandate} that covers only what the key may sign,
  *       and keeps the {@link BatchRule}. It is approved, and no device signs it.
  *   <li>{@code unlock}: an {@link UnlockDocument}, for any key. No device signs it either.

@@ -5,8 +5,6 @@ import static io.countersign.coordinator.http.internal.routes.Route.onGet;
 import static io.countersign.coordinator.http.internal.routes.Route.onPost;
 import static io.countersign.coordinator.http.internal.routes.Route.path;
 
-import io.countersign.protocol.internal.chain.ChainTrust;
-import io.countersign.protocol.internal.chain.KeyChain;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.coordinator.http.internal.Request;
@@ -27,6 +25,8 @@ import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.evidence.internal.limits.LimitText;
 import io.countersign.protocol.evidence.internal.request.RequesterRights;
+import io.countersign.protocol.internal.chain.ChainTrust;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.inventory.CertificateQuery;
 import io.countersign.protocol.internal.inventory.CertificateType;
 import io.countersign.protocol.internal.inventory.CopyStanding;

@@ -1,12 +1,12 @@
 package io.countersign.coordinator.internal.assessment.facts;
 
-import io.countersign.protocol.internal.chain.ChainTrust;
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.evidence.AccessPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.evidence.internal.limits.Bound;
 import io.countersign.protocol.evidence.internal.limits.CaUrls;
+import io.countersign.protocol.internal.chain.ChainTrust;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.inventory.CopyStanding;
 import io.countersign.protocol.internal.x509.ChainCertificates;
 import io.countersign.protocol.internal.x509.TbsCrl;
@@ -149,7 +149,8 @@ public record AuthorityFacts(
    * @param signer the key of this ring that signed it, which is the same for a root; or empty
    * @param unapproved the SHA-256 of the topmost certificate that nobody has approved
    */
-  public record Chain(String subject, Instant end, Instant ownEnd, String signer, Optional<Octets> unapproved) {
+  public record Chain(
+      String subject, Instant end, Instant ownEnd, String signer, Optional<Octets> unapproved) {
     /**
      * @throws IllegalArgumentException if it is malformed
      */
@@ -167,7 +168,8 @@ public record AuthorityFacts(
               .filter(key -> key.record().purposes().contains("x509") && signed(key, own))
               .map(Ring.KeySet::name)
               .findFirst()
-              .orElse(""), ChainTrust.of(ring).unapproved(chain).map(Octets::sha256));
+              .orElse(""),
+          ChainTrust.of(ring).unapproved(chain).map(Octets::sha256));
     }
 
     private static X509Certificate read(Octets der) {

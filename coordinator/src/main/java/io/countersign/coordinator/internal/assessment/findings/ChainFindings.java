@@ -2,21 +2,19 @@ package io.countersign.coordinator.internal.assessment.findings;
 
 import static io.countersign.coordinator.internal.assessment.findings.AuthorityFindings.signing;
 
-import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.coordinator.internal.assessment.Finding;
 import io.countersign.coordinator.internal.assessment.Finding.State;
 import io.countersign.coordinator.internal.assessment.FindingCause;
 import io.countersign.coordinator.internal.assessment.Step;
-import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts;
 import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts.Authority;
 import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts.Chain;
 import io.countersign.coordinator.internal.assessment.facts.AuthorityFacts.Terms;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
+import io.countersign.protocol.thresholdrsa.Octets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -27,8 +25,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reports the CA certificates that expire soon, with the steps that renew them, and unapproved chains. A subordinate CA
- * that cannot outlast its parent in the ring is part of the parent's finding.
+ * Reports the CA certificates that expire soon, with the steps that renew them, and unapproved
+ * chains. A subordinate CA that cannot outlast its parent in the ring is part of the parent's
+ * finding.
  */
 final class ChainFindings {
   /** The lifetime of a server's certificate, for a key without a limit. */

@@ -3,8 +3,6 @@ package io.countersign.coordinator.http.internal.routes;
 import static io.countersign.coordinator.http.internal.routes.ApiFixture.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.countersign.protocol.internal.chain.KeyChain;
-import io.countersign.protocol.testing.TestChains;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -24,10 +22,12 @@ import io.countersign.protocol.evidence.SignedRequest;
 import io.countersign.protocol.evidence.internal.request.Mandate;
 import io.countersign.protocol.internal.backup.CopyEntries;
 import io.countersign.protocol.internal.backup.CopyReceipt;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.pause.SignedPause;
 import io.countersign.protocol.internal.rehearsal.CardProof;
 import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.internal.sealed.SealedSender;
+import io.countersign.protocol.testing.TestChains;
 import io.countersign.protocol.testing.TestCrls;
 import io.countersign.protocol.testing.TestDelegation;
 import io.countersign.protocol.testing.TestLimits;
@@ -217,7 +217,11 @@ class ApiDescriptionIT {
           Octets root =
               Octets.of(json(api.send("/v1/keys/main/chain", "", "")).at("/chain/0").binaryValue());
           KeyChain twice = TestChains.approved(RING, 1, List.of(root, root));
-          json(api.send("/v1/keys/main/chain", new String(Json.write(twice.body()), StandardCharsets.UTF_8), ""));
+          json(
+              api.send(
+                  "/v1/keys/main/chain",
+                  new String(Json.write(twice.body()), StandardCharsets.UTF_8),
+                  ""));
           return api.send("/v1/keys/main/former-chain", "", "");
         });
     TestPeople people = new TestPeople(RING);

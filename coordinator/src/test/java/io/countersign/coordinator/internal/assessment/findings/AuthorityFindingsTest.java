@@ -45,7 +45,9 @@ class AuthorityFindingsTest {
 
     Key(String name, String signer, int days) {
       this.name = name;
-      this.chain = Optional.of(new Chain("CN=" + name + " CA", day(days), day(days), signer, Optional.empty()));
+      this.chain =
+          Optional.of(
+              new Chain("CN=" + name + " CA", day(days), day(days), signer, Optional.empty()));
     }
 
     Authority facts() {

@@ -1,7 +1,7 @@
 package io.countersign.client.ca.internal;
 
-import io.countersign.client.internal.StagedFile;
 import io.countersign.client.ClientException;
+import io.countersign.client.internal.StagedFile;
 import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.text.Causes;
 import io.countersign.protocol.thresholdrsa.Octets;

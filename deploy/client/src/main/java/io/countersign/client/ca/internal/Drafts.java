@@ -56,7 +56,8 @@ public interface Drafts {
   }
 
   /** Returns an authority whose operations can be drafted, but not run. */
-  CertificateAuthority authority(Ring ring, String key, Reader reader, ChainMemory memory, Clock clock);
+  CertificateAuthority authority(
+      Ring ring, String key, Reader reader, ChainMemory memory, Clock clock);
 
   /** As {@link CertificateRequest#read}, for a file's bytes. */
   CertificateRequest request(byte[] file) throws IOException;

@@ -1,8 +1,8 @@
 package io.countersign.deploy.console.internal;
 
-import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.ClientException;
 import io.countersign.client.ca.CertificateAuthority;
+import io.countersign.client.ca.internal.ChainMemory;
 import io.countersign.client.ca.internal.Drafts;
 import io.countersign.coordinator.http.internal.Reply;
 import io.countersign.deploy.web.internal.Refusal;

@@ -1,6 +1,5 @@
 package io.countersign.deploy.console.internal;
 
-import java.util.function.UnaryOperator;
 import io.countersign.client.ca.Revocation;
 import io.countersign.client.ca.internal.CertificateListing;
 import io.countersign.client.ca.internal.CertificateListing.State;
@@ -21,6 +20,7 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 

@@ -10,9 +10,9 @@ import java.util.stream.Stream;
 /**
  * What a document says, worked out from its bytes alone. All text is safe to display.
  *
- * @param kind {@code record}, {@code key-revision}, {@code consent}, {@code ca-chain}, {@code text}, {@code binary},
- *     {@code unseen}, {@code signing-input}, or the purpose of a typed content, such as {@code
- *     x509}
+ * @param kind {@code record}, {@code key-revision}, {@code consent}, {@code ca-chain}, {@code
+ *     text}, {@code binary}, {@code unseen}, {@code signing-input}, or the purpose of a typed
+ *     content, such as {@code x509}
  * @param title what the document is, in one line that holds no free text of the document
  * @param changes the changes to the ring, if it makes any
  * @param body its fields or text

@@ -1,10 +1,10 @@
 package io.countersign.coordinator.http.internal.routes;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.deploy.fuzz.Form;
 import io.countersign.deploy.fuzz.Part;
 import io.countersign.deploy.fuzz.Scene;
 import io.countersign.protocol.evidence.Json;
+import io.countersign.protocol.internal.chain.KeyChain;
 import io.countersign.protocol.internal.rehearsal.Question;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.countersign.admin.internal.hosts.survey;
 
-import io.countersign.protocol.internal.chain.KeyChain;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.countersign.client.ClientException;
 import io.countersign.client.ca.internal.DeviceCrls;
@@ -25,9 +24,8 @@ import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.internal.limits.AcmeTerms;
 import io.countersign.protocol.evidence.internal.limits.CaUrls;
-import io.countersign.protocol.thresholdrsa.Octets;
+import io.countersign.protocol.internal.chain.KeyChain;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -178,7 +176,9 @@ public final class AuthoritySurvey {
         get(key, "chain")
             .map(
                 json ->
-                    Chain.of(Json.readIgnoringUnknown("api", json, KeyChain.Body.class).toChain(), ring));
+                    Chain.of(
+                        Json.readIgnoringUnknown("api", json, KeyChain.Body.class).toChain(),
+                        ring));
     return Observed.of(new Stored(chain, withCrl ? crl(key) : Optional.empty()));
   }
 

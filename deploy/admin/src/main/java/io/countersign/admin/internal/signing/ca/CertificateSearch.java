@@ -147,14 +147,15 @@ public final class CertificateSearch {
       listener.progress(
           "  and %d more, which 'ca list' shows".formatted(found.size() - MOST_SHOWN));
     }
-    List<String> missed = Stream.of(
-            unmatched(query.names(), found, CertificateFacts::hasName),
-            unmatched(query.keyIds(), found, (one, id) -> one.keyId().orElse("").equals(id)),
-            unmatched(query.subjectKeys(), found, (one, key) -> one.subjectKey().equals(key))
-                .map(key -> shown(query.type(), key)))
-        .flatMap(values -> values)
-        .map(value -> "'" + NameText.shown(value) + "'")
-        .toList();
+    List<String> missed =
+        Stream.of(
+                unmatched(query.names(), found, CertificateFacts::hasName),
+                unmatched(query.keyIds(), found, (one, id) -> one.keyId().orElse("").equals(id)),
+                unmatched(query.subjectKeys(), found, (one, key) -> one.subjectKey().equals(key))
+                    .map(key -> shown(query.type(), key)))
+            .flatMap(values -> values)
+            .map(value -> "'" + NameText.shown(value) + "'")
+            .toList();
     if (!missed.isEmpty()) {
       throw new AdminException(
           Reason.LOCAL,

@@ -1,7 +1,6 @@
 package io.countersign.admin.internal.signing.ca;
 
 import io.countersign.admin.AdminException;
-import io.countersign.admin.Listener;
 import io.countersign.client.ClientException;
 import io.countersign.client.ca.internal.Inventory;
 import io.countersign.protocol.internal.inventory.CertificateType;

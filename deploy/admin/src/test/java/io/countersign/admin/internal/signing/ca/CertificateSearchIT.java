@@ -236,6 +236,7 @@ class CertificateSearchIT {
     }
     check(inventory, Long.toString(RANDOM));
     check(new Inventory(old -> Optional.empty(), "login", authority.getPublic(), NONE), "5");
-    assertThatThrownBy(() -> check(inventory, "5")).hasMessageContainingAll("number 5:", "--allow-unknown");
+    assertThatThrownBy(() -> check(inventory, "5"))
+        .hasMessageContainingAll("number 5:", "--allow-unknown");
   }
 }

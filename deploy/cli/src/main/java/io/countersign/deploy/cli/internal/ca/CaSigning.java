@@ -68,7 +68,8 @@ final class CaSigning {
     return submit(operation, Optional.of("the requester's directory"), value -> {});
   }
 
-  private <T> CaResult<T> submit(CaOperation<T> operation, Optional<String> pending, CaOperation.Sink<T> sink)
+  private <T> CaResult<T> submit(
+      CaOperation<T> operation, Optional<String> pending, CaOperation.Sink<T> sink)
       throws IOException, InterruptedException {
     CaResult<T> result =
         operation.options(options.signing()).onProgress(Console::say).run(options.waitTime(), sink);

@@ -1,6 +1,5 @@
 package io.countersign.deploy.cli.internal.timestamp;
 
-import io.countersign.protocol.evidence.Purposes;
 import io.countersign.admin.internal.session.Session;
 import io.countersign.client.internal.timestamp.RingStamper;
 import io.countersign.client.internal.timestamp.TimeStampAuthority;
@@ -12,6 +11,7 @@ import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.serve.Serving;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.config.internal.CertificateReader;
+import io.countersign.protocol.evidence.Purposes;
 import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.policy.LimitRule;

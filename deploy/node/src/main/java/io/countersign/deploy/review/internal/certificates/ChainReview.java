@@ -30,8 +30,7 @@ public final class ChainReview {
     boolean rooted = ChainCertificates.isIssuedBy(top, top);
     String role = rooted ? "root" : "last certificate";
     page.headline(
-        "CA chain",
-        "give key %s a chain up to %s".formatted(key, Headline.name(topName)));
+        "CA chain", "give key %s a chain up to %s".formatted(key, Headline.name(topName)));
     page.field(role, topName);
     page.field(role + "'s SHA-256", last.sha256().hex());
     page.note(

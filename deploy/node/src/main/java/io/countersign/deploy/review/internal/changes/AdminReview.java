@@ -1,13 +1,12 @@
 package io.countersign.deploy.review.internal.changes;
 
-import io.countersign.deploy.review.internal.certificates.ChainReview;
-import io.countersign.protocol.internal.chain.ChainApproval;
 import io.countersign.coordinator.internal.survival.AcceptedLoss;
 import io.countersign.deploy.review.internal.Change;
 import io.countersign.deploy.review.internal.Headline;
 import io.countersign.deploy.review.internal.KeyNames;
 import io.countersign.deploy.review.internal.Page;
 import io.countersign.deploy.review.internal.Review;
+import io.countersign.deploy.review.internal.certificates.ChainReview;
 import io.countersign.protocol.ceremony.internal.ChosenVersion;
 import io.countersign.protocol.evidence.AdminDocument;
 import io.countersign.protocol.evidence.Configuration;
@@ -24,6 +23,7 @@ import io.countersign.protocol.evidence.internal.change.LocalChange;
 import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.form.Feature;
+import io.countersign.protocol.internal.chain.ChainApproval;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package io.countersign.deploy.review.internal.documents;
 
-import io.countersign.deploy.review.internal.certificates.ChainReview;
 import io.countersign.client.internal.format.FormatText;
 import io.countersign.client.internal.format.SignatureFormat;
 import io.countersign.client.internal.formats.ForeignTrailer;
@@ -9,6 +8,7 @@ import io.countersign.client.internal.formats.SigningInputs;
 import io.countersign.client.internal.openpgp.OpenPgpFormat;
 import io.countersign.deploy.review.internal.Review;
 import io.countersign.deploy.review.internal.certificates.Asn1Review;
+import io.countersign.deploy.review.internal.certificates.ChainReview;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
