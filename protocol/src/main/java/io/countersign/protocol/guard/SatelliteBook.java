@@ -17,7 +17,8 @@ import java.util.Set;
 /**
  * A satellite's on/off switch for each device: a pure state machine over authenticated orders,
  * rebuilt from the satellite's log (I7). A device is on until a quorum of operators switches it
- * off.
+ * off. A satellite that has lost its log cannot know that, so it begins {@linkplain #undecided
+ * undecided}.
  *
  * <pre>
  *   input                         receipt    effect
@@ -77,6 +78,15 @@ public final class SatelliteBook {
       return of(device).on();
     }
 
+    /**
+     * Returns true if the device's position was lost, and no order has set it since. It then gets
+     * no answer: "on" could arm a stolen device, and "off" could make an honest one erase its
+     * shares.
+     */
+    public boolean isUndecided(String device) {
+      return !isOn(device) && number(device) == 0;
+    }
+
     /** Returns the number of the order currently applied to the device, or 0 if there is none. */
     public long number(String device) {
       return of(device).number();
@@ -94,6 +104,12 @@ public final class SatelliteBook {
     this.satellite = satellite;
     this.ring = ring;
     this.operators = operators;
+  }
+
+  /** Returns the log entry that leaves a device {@linkplain State#isUndecided undecided}. */
+  public static LogEntry undecided(String device) {
+    return LogEntry.of(
+        SWITCHED, Map.of("device", device, "on", false, "number", 0L, "orders", List.of()));
   }
 
   /** Handles an authenticated order. */

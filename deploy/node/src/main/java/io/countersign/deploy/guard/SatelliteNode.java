@@ -166,9 +166,11 @@ public final class SatelliteNode implements AutoCloseable {
         SatelliteQuestion question = responder.open(datagram);
         String device = question.device();
         requireNotRevoked(device);
-        answer =
-            Optional.of(
-                responder.answer(question, state.isOn(device), state.number(device), head()));
+        if (!state.isUndecided(device)) {
+          answer =
+              Optional.of(
+                  responder.answer(question, state.isOn(device), state.number(device), head()));
+        }
       } else {
         answer =
             Optional.of(

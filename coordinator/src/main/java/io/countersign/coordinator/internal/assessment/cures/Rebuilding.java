@@ -118,6 +118,12 @@ public final class Rebuilding {
       options.addAll(List.of("--operators", "NAMES"));
     }
     steps.add(rebuild(ring, node, options));
+    for (String satellite : withRole(ring, Role.SATELLITE, lost)) {
+      steps.add(
+          Step.byHand(
+              "have its operators run 'countersign device satellite on DEVICE --satellite %s --card CARD' for each device that is not stolen"
+                  .formatted(satellite)));
+    }
     for (String service : withRole(ring, Role.SERVICE, lost)) {
       steps.add(
           Step.run("service", "unseal", "--node", service)

@@ -207,6 +207,7 @@ public final class Installer {
       try (IdentitySigner identity = PartyFiles.identity(newcomer.keys())) {
         PartyFiles.createState(
             making, party.name(), role, ring.guard(party.name()).isPresent(), identity, clock);
+        LostSwitches.record(ring, party, making.resolve("log"), identity, clock, listener);
       }
       NodeKeys.open(NodeConfigReader.read(conf), clock).close();
     }

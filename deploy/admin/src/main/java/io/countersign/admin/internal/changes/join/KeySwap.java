@@ -195,7 +195,7 @@ record KeySwap(
         ("the new keys of %s are not installed: its log is damaged (%s), so devices that it"
                 + " switched off could come on. Restore %s from a backup and repeat this command."
                 + " Without a backup, move the node's whole directory elsewhere and repeat this"
-                + " command with --operators: every device then starts switched on")
+                + " command with --operators: its operators must then switch each device on")
             .formatted(party.name(), why, log));
   }
 }

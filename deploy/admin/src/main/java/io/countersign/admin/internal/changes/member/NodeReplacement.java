@@ -43,9 +43,6 @@ public record NodeReplacement(String file, NodeSettings settings, boolean force)
     }
     List<String> warnings = new ArrayList<>();
     warnings.add(request.name() + " is out of service until its new keys are installed.");
-    if (request.role() == Role.SATELLITE) {
-      warnings.add("A satellite that has lost its log has every device switched on.");
-    }
     if (request.role() == Role.COORDINATOR && !handover.isLocal() && hasSeveral(updater)) {
       updater.progress(CoordinatorStore.of(updater).installationAdvice());
     }

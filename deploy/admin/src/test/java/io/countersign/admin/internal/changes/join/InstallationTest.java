@@ -25,10 +25,13 @@ import io.countersign.deploy.membership.internal.Moves;
 import io.countersign.deploy.membership.internal.OwnEntry;
 import io.countersign.deploy.node.LogOwners;
 import io.countersign.protocol.engine.IdentitySigner;
+import io.countersign.protocol.evidence.GuardPolicy;
+import io.countersign.protocol.evidence.HeartbeatPolicy;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.SatellitePolicy;
 import io.countersign.protocol.guard.SatelliteBook;
 import io.countersign.protocol.log.LogEntry;
 import io.countersign.protocol.log.LogRecord;
@@ -40,6 +43,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -214,6 +218,45 @@ class InstallationTest {
     assertThat(new LogAudit(ring).audit(formerLog, Optional.empty()).isSound()).isTrue();
     assertThat(new LogAudit(ring).audit(config.log(), Optional.of("sat")).isSound()).isTrue();
     assertThat(Newcomer.of(home, "sat").path()).doesNotExist();
+  }
+
+  @Test
+  void aSatelliteThatHasLostItsDirectorySwitchesNoDeviceOn() throws IOException {
+    NodeSettings operators =
+        new NodeSettings(
+            List.of("agent-1-1"), 1, Map.of(), "", "", null, "", ConsoleSettings.at(""));
+    HeartbeatPolicy beats =
+        new HeartbeatPolicy(1, List.of("pulse"), Duration.ofSeconds(10), HeartbeatPolicy.NEVER);
+    SatellitePolicy asked =
+        new SatellitePolicy(
+            1, List.of("sat"), Duration.ofSeconds(10), Duration.ofSeconds(1), false);
+    sign(
+        RingChange.of(ring)
+            .put(newcomer("pulse", Role.HEARTBEAT, "a.example:7001", "").party())
+            .put(newcomer("sat", Role.SATELLITE, "a.example:7000", "").party())
+            .guard(GuardPolicy.of("device-1", beats).asking(asked)));
+    PrivateFiles.deleteTree(Newcomer.of(home, "pulse").path());
+    install(operators);
+    assertThat(switches().isOn("device-1")).as("a first installation").isTrue();
+
+    PrivateFiles.deleteTree(folder().node("sat").path());
+    sign(PartyChanges.replace(ring, newcomer("sat", Role.SATELLITE, "a.example:7000", "")));
+    install(operators);
+    assertThat(switches().isUndecided("device-1")).isTrue();
+
+    sign(PartyChanges.replace(ring, newcomer("sat", Role.SATELLITE, "a.example:7000", "")));
+    install();
+    assertThat(switches().isUndecided("device-1")).as("after further new keys").isTrue();
+  }
+
+  private SatelliteBook.State switches() throws IOException {
+    List<LogRecord> entries = new ArrayList<>();
+    openLog(NodeConfigReader.read(folder().node("sat").config()), entries).close();
+    SatelliteBook.State state = SatelliteBook.State.NEW;
+    for (LogRecord entry : entries) {
+      state = SatelliteBook.replayed(state, entry);
+    }
+    return state;
   }
 
   @Test
