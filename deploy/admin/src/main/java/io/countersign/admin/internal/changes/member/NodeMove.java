@@ -6,7 +6,10 @@ import io.countersign.admin.internal.changes.join.Installer;
 import io.countersign.admin.internal.changes.join.Welcome;
 import io.countersign.admin.internal.changes.join.WelcomeFile;
 import io.countersign.admin.internal.changes.party.PartyChanges;
+import io.countersign.admin.internal.changes.policy.Names;
+import io.countersign.admin.internal.hosts.Binding;
 import io.countersign.admin.internal.session.AnnouncedMove;
+import io.countersign.coordinator.internal.assessment.cures.Rebuilding;
 import io.countersign.coordinator.internal.assessment.cures.UnlockAdvice;
 import io.countersign.deploy.config.ClientConfig;
 import io.countersign.deploy.config.Endpoint;
@@ -20,12 +23,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * The move of a node, or of a whole site, to another address.
  *
  * @param to as {@link SiteMove#addresses} reads it
- * @param force true to change the only coordinator although nodes are down
+ * @param force true to move the only coordinator although nodes are down, or its new host is not
+ *     found
  */
 public record NodeMove(String name, String to, boolean force) {
   public ChangeResult apply(RingUpdater updater, Path home, WelcomeFile.Chooser output)
@@ -37,8 +42,9 @@ public record NodeMove(String name, String to, boolean force) {
         .entrySet()
         .removeIf(one -> PartyChanges.move(now, one.getKey(), one.getValue()).changesNothing());
     if (!force) {
-      for (String node : moving.keySet()) {
-        Handover.requireAllReachable(updater, node);
+      for (Map.Entry<String, Endpoint> node : moving.entrySet()) {
+        requireKnownHost(now, node.getKey(), node.getValue().host(), Binding::resolves);
+        Handover.requireAllReachable(updater, node.getKey());
       }
     }
     WelcomeFile file = output.choose(name, List.of());
@@ -64,6 +70,18 @@ public record NodeMove(String name, String to, boolean force) {
       }
     }
     return result;
+  }
+
+  /**
+   * Refuses to move the only coordinator to a name that does not resolve, because no record can
+   * correct a typing error while no coordinator answers.
+   */
+  static void requireKnownHost(Ring ring, String node, String host, Predicate<String> resolves) {
+    if (Rebuilding.isOnlyCoordinator(ring, node) && !resolves.test(host)) {
+      throw Names.refused(
+          "%s does not resolve here, and %s is the only coordinator, so nothing was changed: correct the name, or make it resolve first. If only the nodes can resolve it, add --force"
+              .formatted(host, node));
+    }
   }
 
   private List<String> warnings(Ring ring, Map<String, Endpoint> moving) {

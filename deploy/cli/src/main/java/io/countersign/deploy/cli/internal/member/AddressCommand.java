@@ -50,7 +50,10 @@ public final class AddressCommand implements Callable<Integer> {
               + " NAME.welcome).")
   private String output = "";
 
-  @Option(names = "--force", description = "Change the only coordinator although nodes are down.")
+  @Option(
+      names = "--force",
+      description =
+          "Move the only coordinator although nodes are down, or its new name does not resolve here.")
   private boolean force;
 
   @Override
