@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.hosts.ring;
 
+import io.countersign.admin.internal.hosts.survey.LateLocks;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.countersign.admin.Listener;
@@ -104,6 +105,7 @@ public record RingStatus(
             .with(LocalFindings.of(folder, session.ring()))
             .with(AddressFindings.of(session))
             .with(new SeenTokens(folder).findings(facts))
+            .with(new LateLocks(folder).findings(session.ring()))
             .with(MixedFormats.of(session.ring(), used)),
         Protections.of(facts, used.keys()));
   }

@@ -33,6 +33,11 @@ public final class UnlockOption {
     return mode;
   }
 
+  /** Returns true if the option asks for a mode that needs approvers' cards. */
+  public boolean locks() {
+    return mode.filter(one -> !one.equals(Custody.Storage.FILE)).isPresent();
+  }
+
   /** Adds the mode of a key to a change, if the option is given. */
   public RingChange addTo(RingChange change, String key) {
     return mode.map(unlock -> change.custody(custody -> custody.withUnlock(key, unlock)))

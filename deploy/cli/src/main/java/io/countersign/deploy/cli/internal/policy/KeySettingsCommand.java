@@ -1,5 +1,7 @@
 package io.countersign.deploy.cli.internal.policy;
 
+import io.countersign.protocol.evidence.Ring;
+import io.countersign.admin.internal.hosts.survey.LateLocks;
 import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.changes.policy.Names;
 import io.countersign.admin.internal.changes.policy.Overview;
@@ -65,6 +67,13 @@ public final class KeySettingsCommand implements Callable<Integer> {
         MembersCommand.print(
             Overview.of(updater.ring()).onlyKey(Names.key(updater.ring(), key).name()), options);
         return ExitCode.DONE.code();
+      }
+      Ring.KeySet named = Names.key(updater.ring(), key);
+      if (unlock.locks() && !updater.ring().policy().custody().isLocked(named.name())) {
+        new LateLocks(updater.folder()).note(named);
+        updater.progress(
+            "Earlier backups and disk snapshots keep the shares unlocked. Afterwards run: countersign key refresh "
+                + named.name());
       }
       return options.report(
           updater.apply(
