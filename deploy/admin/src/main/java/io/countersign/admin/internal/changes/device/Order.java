@@ -9,6 +9,7 @@ import io.countersign.protocol.evidence.GuardPolicy;
 import io.countersign.protocol.evidence.KeyRecord;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingChange;
+import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.internal.access.Roster;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.record.RingSites;
@@ -113,18 +114,26 @@ public final class Order {
   public Order add(Ring.KeySet key, List<String> joining, Optional<Integer> threshold) {
     List<String> all =
         Stream.concat(devices(ring, key).stream(), joining.stream()).distinct().toList();
-    return reshare(key, threshold.orElse(thresholdAmong(key, all)), all);
+    return reshare(key, threshold.orElse(thresholdAfterAdding(key, all)), all);
   }
 
-  /**
-   * In a ring of sites or laptops, a threshold that is a bare majority stays one. Any other is
-   * kept.
-   */
-  private int thresholdAmong(Ring.KeySet key, List<String> devices) {
+  /** In a ring of sites or laptops, any key's threshold that is a bare majority stays one. */
+  private int thresholdAfterAdding(Ring.KeySet key, List<String> devices) {
     int now = key.record().threshold();
     return Feature.SAFE_DEFAULTS.in(ring.formatVersion())
             && now == key.n() / 2 + 1
             && !(RingSites.names(ring).isEmpty() && Laptop.in(ring).isEmpty())
+        ? Math.max(now, devices.size() / 2 + 1)
+        : thresholdAmong(key, devices);
+  }
+
+  /**
+   * Returns a key's default threshold among other devices. The admin key's stays a majority if it
+   * is one, or two separate groups of devices could sign different records of one number.
+   */
+  int thresholdAmong(Ring.KeySet key, List<String> devices) {
+    int now = key.record().threshold();
+    return key.name().equals(RingRecord.SWA) && 2 * now > devices(ring, key).size()
         ? Math.max(now, devices.size() / 2 + 1)
         : now;
   }
