@@ -157,7 +157,7 @@ end_former_key() {
   end_nodes ca
   serve_ca acme2
   approved ca revoke acme.pem --key root --reason superseded
-  approved key delete acme --yes
+  approved key delete acme --lose-key acme --yes
 }
 
 # --- The clients. Both default to a public CA and public resolvers, so every call names this ring's.

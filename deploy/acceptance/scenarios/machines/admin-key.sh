@@ -26,4 +26,4 @@ says 1 pair cs key add pair.conf
 says 3 '' cs key delete swa --yes
 
 # Each key makes the later refreshes longer.
-for key in own tsa sub; do must cs key delete $key --yes; done
+for key in own tsa sub; do must cs key delete $key --lose-key $key --yes; done

@@ -37,4 +37,5 @@ lacks said warning
 must cmp chain.pem <(cat under.pem parent.pem)
 
 # Each key makes the later starts, changes of cards and resharings longer.
-approved key delete ca --yes
+says 3 'can never revoke its certificates' cs key delete ca --yes
+approved key delete ca --lose-key ca --yes

@@ -149,6 +149,11 @@ public final class RingUpdater implements AutoCloseable {
     return signatures.laterSteps();
   }
 
+  /** Returns true if the change may lose this key for good. */
+  public boolean mayLose(String key) {
+    return losing.contains(key);
+  }
+
   /** Lets the change lose these keys for good. */
   public RingUpdater losing(Collection<String> keys) {
     losing.addAll(keys);

@@ -33,6 +33,13 @@ public final class KeyDeletion {
 
   public static ChangeResult apply(RingUpdater updater, String name)
       throws IOException, InterruptedException {
+    if (!updater.mayLose(name)) {
+      for (Ring.KeySet key : updater.ring().keys()) {
+        if (key.name().equals(name)) {
+          ValidCertificates.requireNone(updater.folder(), key);
+        }
+      }
+    }
     return updater.apply(ring -> Changes.deleteKey(ring, name), "key " + name + " is deleted");
   }
 }
