@@ -150,13 +150,15 @@ with_hot_standby() {
   must "$countersign" card new spare "${card[@]}" --output spare.enrol
   must "$countersign" backup amber --standby spare.enrol --hot --accept-enrolments -o hot --yes --wait 2m
   watch=("$countersign" backup restore hot/amber.hot-standby "${card[@]}" --when-down 3 --no-refresh --yes --wait 2m)
-  "${watch[@]}" >watch.log 2>&1 &
+  expect 3 "${watch[@]}" 2>watch.log
+  watch_says 'plain files'
+  "${watch[@]}" --without token >watch.log 2>&1 &
   watcher=$!
-  watch_says 'WARNING: .* plain files'
   watch_says 'WARNING: .* too few devices'
   { kill "$watcher" && wait "$watcher"; } || true
-  must "$countersign" device add cobalt --yes --wait 5m
-  grep -q 'WARNING: .* node protect cobalt' out || fail "a device is added without a word on tokens: $(cat out)"
+  expect 3 "$countersign" device add cobalt --yes --wait 5m 2>out
+  grep -q 'amber had a token' out || fail "$(cat out)"
+  must "$countersign" device add cobalt --without token --yes --wait 5m
   must "$countersign" backup amber --standby spare.enrol --hot --accept-enrolments -o hot --yes --wait 2m
   withdraw_token
   ! rehearses >out 2>&1 || fail "$(cat out)"

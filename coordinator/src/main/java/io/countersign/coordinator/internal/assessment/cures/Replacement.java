@@ -221,6 +221,21 @@ public final class Replacement {
     return List.of(Cures.run("ring join", options).at(device));
   }
 
+  /**
+   * Returns what {@code device add} needs in a ring that uses tokens, for devices that were
+   * {@linkplain #prepare prepared} like these models.
+   */
+  public static List<String> additionOptions(
+      TokensAndBackups tokensAndBackups, Collection<String> models) {
+    if (tokensAndBackups.tokens().isEmpty()) {
+      return List.of();
+    }
+    if (!models.stream().allMatch(tokensAndBackups::hasToken)) {
+      return List.of("--without", "token");
+    }
+    return RingHosts.isLocal(tokensAndBackups.ring()) ? TokensAndBackups.TOKEN_OPTIONS : List.of();
+  }
+
   private static Step newSite(
       TokensAndBackups tokensAndBackups, String model, String name, String... options) {
     List<String> arguments = new ArrayList<>(List.of("--site", name, "--address", "HOST"));
@@ -242,6 +257,9 @@ public final class Replacement {
     String old = successors.keySet().iterator().next();
     List<String> arguments = new ArrayList<>(List.of(old, "--with", operand(ring, successor(old))));
     arguments.addAll(approverOptions(keys.get(0)));
+    if (RingHosts.isLocal(ring)) {
+      arguments.addAll(shares.tokensAndBackups().tokenOptions(old));
+    }
     List<Step> steps =
         new ArrayList<>(
             RingSites.sharedCoordinator(ring, old).isPresent()
@@ -264,7 +282,10 @@ public final class Replacement {
     List<Step> steps = new ArrayList<>();
     successors.forEach((old, next) -> steps.addAll(prepare(shares.tokensAndBackups(), old, next)));
     List<String> joining = successors.values().stream().map(one -> operand(ring, one)).toList();
-    steps.add(Cures.run("device add", joining, "--no-key").administered());
+    List<String> arguments = new ArrayList<>(joining);
+    arguments.add("--no-key");
+    arguments.addAll(additionOptions(shares.tokensAndBackups(), successors.keySet()));
+    steps.add(Cures.run("device add", arguments).administered());
     successors.forEach(
         (old, next) -> {
           if (RingSites.isSite(ring, old)) {

@@ -286,11 +286,11 @@ public final class KeyFindings {
     String device = Replacement.freeName(model, ring, List.of());
     List<Step> cure =
         new ArrayList<>(Replacement.prepare(shares.tokensAndBackups(), model, device));
-    cure.add(
-        Step.run(
-                "device", "add", Replacement.operand(ring, device), "--key", String.join(",", keys))
-            .administered()
-            .in(Stage.REFRESH));
+    List<String> arguments =
+        new ArrayList<>(
+            List.of(Replacement.operand(ring, device), "--key", String.join(",", keys)));
+    arguments.addAll(Replacement.additionOptions(shares.tokensAndBackups(), List.of(model)));
+    cure.add(Cures.run("device add", arguments).administered().in(Stage.REFRESH));
     return Optional.of(
         new Finding(
             FindingCause.NO_SPARE_DEVICE,

@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.backup.content;
 
+import io.countersign.admin.internal.changes.party.FirstToken;
 import io.countersign.admin.internal.hosts.SecretMove;
 import io.countersign.admin.internal.hosts.survey.SeenTokens;
 import io.countersign.deploy.local.RingFolder;
@@ -9,13 +10,12 @@ import io.countersign.protocol.evidence.Ring;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * Records in a backup how the node protected its secrets, so that a restore can warn if it would
- * write them with less protection.
+ * Records in a backup how the node protected its secrets, so that a restore can refuse to write
+ * them with less protection.
  *
  * <p>It is stored as a file in the backup's content, because earlier releases refuse a header with
  * more fields. That file is in the directory {@code run}, which those releases delete on restoring.
@@ -34,38 +34,34 @@ public record FormerProtection(boolean token, boolean passphraseElsewhere, List<
   }
 
   /**
-   * Returns the warnings for restoring a party without an HSM, which leaves its secrets as plain
-   * files.
+   * Refuses to restore a party's secrets as plain files if they had more protection.
    *
    * @param recorded the protection that the backup records; empty if the backup is not decrypted
    *     yet, or an earlier release wrote it
    */
-  public static List<String> losses(
+  public static void requireNone(
       RingFolder folder, Ring.Party party, Optional<FormerProtection> recorded) {
     if (!SecretMove.ROLES.contains(party.role())) {
-      return List.of();
+      return;
     }
     String name = party.name();
-    String advice = "add --token URI --token-pin-file PINFILE";
-    List<String> lines = new ArrayList<>();
-    boolean hadHsm =
-        recorded.filter(FormerProtection::token).isPresent()
-            || Files.exists(PartyDirectories.directory(folder, party).resolve(Protection.FILE))
-            || new SeenTokens(folder).with(List.of()).contains(name);
-    if (hadHsm) {
-      lines.add(
-          "WARNING: %s had a token, but without --token its secrets are restored as plain files: %s"
-              .formatted(name, advice));
-    } else if (recorded.isEmpty()) {
-      lines.add(
-          "The secrets of %s will be plain files in its directory. If a token protected them, or a passphrase was kept elsewhere, %s"
-              .formatted(name, advice));
+    if (recorded.filter(FormerProtection::token).isPresent()
+        || Files.exists(PartyDirectories.directory(folder, party).resolve(Protection.FILE))
+        || new SeenTokens(folder).with(List.of()).contains(name)) {
+      throw FirstToken.missing(name + " had a token");
     }
     if (recorded.filter(FormerProtection::passphraseElsewhere).isPresent()) {
-      lines.add(
-          "WARNING: %s kept its shares' passphrase elsewhere, but it is restored as a plain file beside them: %s, or run 'countersign device move-passphrase' afterwards"
-              .formatted(name, advice));
+      throw FirstToken.missing(name + " kept its shares' passphrase elsewhere");
     }
-    return lines;
+  }
+
+  /** Returns what to tell the operator while nothing says how a party protected its secrets. */
+  public static Optional<String> noticeIfUnknown(
+      Ring.Party party, Optional<FormerProtection> recorded) {
+    return recorded.isEmpty() && SecretMove.ROLES.contains(party.role())
+        ? Optional.of(
+            "The secrets of %s will be plain files in its directory. If a token protected them, or a passphrase was kept elsewhere, add --token URI --token-pin-file PINFILE"
+                .formatted(party.name()))
+        : Optional.empty();
   }
 }

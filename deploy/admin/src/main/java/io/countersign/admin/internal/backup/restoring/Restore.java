@@ -39,6 +39,7 @@ import java.util.Optional;
  *
  * @param answers the files with which absent custodians answered the request
  * @param token the HSM for the secrets of restored devices and approvers' nodes
+ * @param acceptsPlain true to write plain files even for a node that had more protection
  */
 public record Restore(
     Path home,
@@ -47,7 +48,8 @@ public record Restore(
     CustodianCards cards,
     List<Path> answers,
     Listener listener,
-    Optional<TokenChoice> token) {
+    Optional<TokenChoice> token,
+    boolean acceptsPlain) {
 
   /** The state in which a restore ends. */
   public sealed interface Result {}
@@ -205,6 +207,7 @@ public record Restore(
       } else {
         Copies.requireRestorable(known.ring(), file, trust.partial());
         replaced.requireReplaceable(file);
+        requireNoLoss(known.ring(), file, Optional.empty());
         missing.add(file);
       }
     }
@@ -216,7 +219,8 @@ public record Restore(
           folder(), known.ring(), names(missing), replaced.running(missing), listener);
       if (cards.isEmpty() && answers.isEmpty()) {
         missing.forEach(
-            file -> losses(known.ring(), file, Optional.empty()).forEach(listener::progress));
+            file ->
+                plainNotice(known.ring(), file, Optional.empty()).ifPresent(listener::progress));
         return new NeedsPieces(exchange.request(missing));
       }
     }
@@ -230,11 +234,38 @@ public record Restore(
     return new Restored(tickets, storeFails);
   }
 
-  private List<String> losses(Ring known, BackupFile file, Optional<FormerProtection> sealed) {
-    return token.isPresent()
-        ? List.of()
-        : FormerProtection.losses(
-            folder(), PartyDirectories.requireEligible(known, file.header().party()), sealed);
+  /** Returns true if the operator has neither named a token nor accepted plain files. */
+  boolean isPlainByDefault() {
+    return token.isEmpty() && !acceptsPlain;
+  }
+
+  private void requireNoLoss(Ring known, BackupFile file, Optional<FormerProtection> sealed) {
+    if (isPlainByDefault()) {
+      FormerProtection.requireNone(
+          folder(), PartyDirectories.requireEligible(known, file.header().party()), sealed);
+    }
+  }
+
+  /** Opens a backup in memory, and refuses it now if its restore would lose a protection. */
+  void requireNoLoss(Ring known, BackupFile file) throws IOException {
+    if (isPlainByDefault()) {
+      for (KeyPieces pieces : cards.pieces(List.of(file)).values()) {
+        byte[] key = pieces.key();
+        try {
+          requireNoLoss(known, file, RestorePreview.of(folder(), known, file, key).protection());
+        } finally {
+          Arrays.fill(key, (byte) 0);
+        }
+      }
+    }
+  }
+
+  private Optional<String> plainNotice(
+      Ring known, BackupFile file, Optional<FormerProtection> sealed) {
+    return isPlainByDefault()
+        ? FormerProtection.noticeIfUnknown(
+            PartyDirectories.requireEligible(known, file.header().party()), sealed)
+        : Optional.empty();
   }
 
   /** Returns a warning if the ring does not allow the build with the hash {@code own}. */
@@ -286,6 +317,7 @@ public record Restore(
               "the backup of %s is damaged or forged, so nothing was changed: name an earlier file, or give this one's time as --before"
                   .formatted(file.header().party()));
         }
+        requireNoLoss(replaced.ring(), file, backup.protection());
         opened.add(backup);
       }
       confirm(consequences(opened, replaced));
@@ -308,7 +340,7 @@ public record Restore(
       lines.addAll(replaced.consequences(backup.file()));
       backup.damage().ifPresent(why -> lines.add("WARNING: " + why));
       backup.doubt().ifPresent(why -> lines.add("WARNING: " + why));
-      lines.addAll(losses(replaced.ring(), backup.file(), backup.protection()));
+      plainNotice(replaced.ring(), backup.file(), backup.protection()).ifPresent(lines::add);
     }
     return lines;
   }

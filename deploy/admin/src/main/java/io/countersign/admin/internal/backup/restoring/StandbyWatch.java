@@ -10,6 +10,7 @@ import io.countersign.admin.internal.backup.Ticket;
 import io.countersign.admin.internal.backup.format.BackupFile;
 import io.countersign.admin.internal.backup.format.BackupHeader;
 import io.countersign.admin.internal.backup.verifying.VerifiedBackup;
+import io.countersign.admin.internal.changes.party.FirstToken;
 import io.countersign.admin.internal.hosts.survey.SeenTokens;
 import io.countersign.admin.internal.session.LiveRing;
 import io.countersign.admin.internal.session.Session;
@@ -82,6 +83,7 @@ public final class StandbyWatch {
   private String sourceProblem = "";
   private String keptProblem = "";
   private String tokenProblem = "";
+  private String plainProblem = "";
   private Deadline tokenCheck;
   private Optional<Deadline> compared = Optional.empty();
   private final Set<String> warned = new TreeSet<>();
@@ -142,11 +144,18 @@ public final class StandbyWatch {
     try (LiveRing live = connect.apply(folder)) {
       live.refresh();
       requireListed(live.ring(), header);
+      Optional<AdminException> loss = lossOfToken(live);
+      if (loss.isPresent()) {
+        throw loss.get();
+      }
       if (Files.exists(kept)) {
         // A wrong card must show now, and not at the takeover.
         restore.cards().pieces(List.of(BackupFile.read(kept)));
       } else {
         receive(header);
+      }
+      if (!restore.cards().isEmpty()) {
+        restore.requireNoLoss(live.ring(), BackupFile.read(kept));
       }
       if (restore.token().isPresent()) {
         // A wrong token or PIN must show now too.
@@ -168,6 +177,13 @@ public final class StandbyWatch {
     }
   }
 
+  /** Returns the refusal of a takeover that would write plain files in a ring that uses HSMs. */
+  private Optional<AdminException> lossOfToken(LiveRing live) throws InterruptedException {
+    return restore.isPlainByDefault() && !new SeenTokens(folder).with(live.deviceTokens()).isEmpty()
+        ? Optional.of(FirstToken.missing("this ring uses tokens"))
+        : Optional.empty();
+  }
+
   /**
    * Says once which protections a takeover would lose, or that it cannot succeed. It looks again
    * now and then, since the ring may get them later.
@@ -176,12 +192,8 @@ public final class StandbyWatch {
     if (!compared.map(Deadline::hasPassed).orElse(true)) {
       return;
     }
+    plainProblem = lossOfToken(live).map(AdminException::getMessage).orElse("");
     List<String> warnings = new ArrayList<>();
-    if (restore.token().isEmpty() && !new SeenTokens(folder).with(live.deviceTokens()).isEmpty()) {
-      warnings.add(
-          "WARNING: this ring uses tokens, but a takeover would write the secrets of %s as plain files: start this command again with --token URI --token-pin-file PINFILE"
-              .formatted(device));
-    }
     if (RenewingBackups.of(live.ring(), device).isPresent()) {
       warnings.add(
           "WARNING: a takeover does not resume the renewal of the backup of %s: give this machine access to the store now, and run '%s' here afterwards"
@@ -260,7 +272,7 @@ public final class StandbyWatch {
                   .formatted(header.time())
               : "";
       Optional<String> problem =
-          Stream.of(unreachable, tokenProblem, keptProblem, sourceProblem, overdue)
+          Stream.of(unreachable, plainProblem, tokenProblem, keptProblem, sourceProblem, overdue)
               .filter(one -> !one.isEmpty())
               .findFirst();
       if (problem.isEmpty() && confirmed.map(Deadline::hasPassed).orElse(true)) {
@@ -270,6 +282,7 @@ public final class StandbyWatch {
       due = down ? due.or(() -> Optional.of(ticker.after(downtime))) : Optional.empty();
       if (keptProblem.isEmpty()
           && tokenProblem.isEmpty()
+          && plainProblem.isEmpty()
           && due.filter(Deadline::hasPassed).isPresent()) {
         return;
       }

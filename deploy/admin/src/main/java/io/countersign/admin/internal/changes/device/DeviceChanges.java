@@ -34,6 +34,7 @@ public record DeviceChanges(RingUpdater updater, Path home, HolderSettings holde
       List<String> keyNames,
       boolean noKey,
       Optional<Integer> threshold,
+      NewDeviceToken token,
       WordsCheck words,
       WelcomeFile.Chooser output)
       throws IOException, InterruptedException {
@@ -42,7 +43,7 @@ public record DeviceChanges(RingUpdater updater, Path home, HolderSettings holde
     List<Ring.KeySet> keys = noKey ? List.of() : resharing.keys(keyNames, keyNames.isEmpty());
     List<String> joining = resharing.newcomers(named, words, output);
     for (String name : joining) {
-      resharing.admit(name, Order.devices(ring, ring.swa()).get(0));
+      resharing.admit(name, Order.devices(ring, ring.swa()).get(0), /* replaces= */ false, token);
     }
     keys.forEach(key -> resharing.order().add(key, joining, threshold));
     return resharing.run(keys, joining, List.of(), "the ring has " + Names.listed(joining));
@@ -74,7 +75,12 @@ public record DeviceChanges(RingUpdater updater, Path home, HolderSettings holde
    * @param now true to revoke with the order, as for a stolen device
    */
   public ChangeResult replace(
-      String old, String typed, boolean now, WordsCheck words, WelcomeFile.Chooser output)
+      String old,
+      String typed,
+      boolean now,
+      NewDeviceToken token,
+      WordsCheck words,
+      WelcomeFile.Chooser output)
       throws IOException, InterruptedException {
     Resharing resharing = new Resharing(updater, home, holders);
     List<String> leaving = List.of(resharing.device(old));
@@ -82,7 +88,7 @@ public record DeviceChanges(RingUpdater updater, Path home, HolderSettings holde
     if (old.equals(with)) {
       throw Names.mistake("a device never gets new keys: give its replacement another name");
     }
-    resharing.admit(with, old);
+    resharing.admit(with, old, /* replaces= */ true, token);
     resharing.order().replace(old, with);
     resharing.retire(leaving, now);
     return resharing.run(
@@ -103,10 +109,9 @@ public record DeviceChanges(RingUpdater updater, Path home, HolderSettings holde
     String names = listed(keys);
 
     for (Ring.KeySet key : keys) {
-      order.reshare(
-          key,
-          threshold.orElse(key.record().threshold()),
-          devices.isEmpty() ? Order.devices(ring, key) : Names.devices(ring, devices));
+      List<String> among =
+          devices.isEmpty() ? Order.devices(ring, key) : Names.devices(ring, devices);
+      order.reshare(key, threshold.orElse(order.thresholdAmong(key, among)), among);
     }
     return resharing.run(keys, List.of(), List.of(), "a resharing of " + names + " is ordered");
   }

@@ -5,6 +5,7 @@ import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.Listener;
 import io.countersign.admin.internal.changes.join.Installer;
 import io.countersign.admin.internal.changes.join.Welcome;
+import io.countersign.admin.internal.changes.party.FirstToken;
 import io.countersign.admin.internal.changes.party.JoinRequest;
 import io.countersign.admin.internal.changes.party.LocalAddresses;
 import io.countersign.admin.internal.changes.party.Newcomer;
@@ -33,6 +34,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -59,17 +61,25 @@ final class LocalDevices {
    *
    * @param model the device whose message server, guard and machine approvers it copies
    * @param withMachines false if only people are to approve at it
+   * @param token protects the keys of the device itself
    * @throws AdminException if the ring is not local, or the name does not fit
    */
-  public NewDevice create(String name, String model, boolean withMachines, Instant now)
+  public NewDevice create(
+      String name, String model, boolean withMachines, FirstToken token, Instant now)
       throws IOException {
     requireLocal();
     requireFree(name);
-    JoinRequest device = request(name, Role.DEVICE, ring.guard(model).isPresent(), now);
+    JoinRequest device = request(name, Role.DEVICE, ring.guard(model).isPresent(), token, now);
     List<RingRecord.PartyEntry> parties = new ArrayList<>(List.of(device.party()));
     if (ring.messageServerOf(model).isPresent()) {
       parties.add(
-          request(name + Ring.MESSAGE_SERVER_SUFFIX, Role.MESSAGE_SERVER, false, now).party());
+          request(
+                  name + Ring.MESSAGE_SERVER_SUFFIX,
+                  Role.MESSAGE_SERVER,
+                  false,
+                  FirstToken.NONE,
+                  now)
+              .party());
     }
     List<Ring.Agent> models =
         ring.agentsOf(model).stream()
@@ -77,7 +87,7 @@ final class LocalDevices {
             .toList();
     List<NewDevice.Machine> machines = new ArrayList<>();
     if (!models.isEmpty()) {
-      parties.add(request(AGENTS_PREFIX + name, Role.AGENTS, false, now).party());
+      parties.add(request(AGENTS_PREFIX + name, Role.AGENTS, false, FirstToken.NONE, now).party());
       for (Ring.Agent like : models) {
         machines.add(machine(name, name + "-" + (machines.size() + 1), like, now));
       }
@@ -108,12 +118,20 @@ final class LocalDevices {
     }
   }
 
-  private JoinRequest request(String name, Role role, boolean guarded, Instant now)
-      throws IOException {
+  private JoinRequest request(
+      String name, Role role, boolean guarded, FirstToken token, Instant now) throws IOException {
     Newcomer newcomer = Newcomer.of(home, name);
     if (!newcomer.exists() || newcomer.request().role() != role) {
       List<Endpoint> free = LocalAddresses.free(2, ring, home);
-      newcomer.create(role, free.get(0).toString(), guarded ? free.get(1).toString() : "", now);
+      newcomer.create(
+          role,
+          free.get(0).toString(),
+          guarded ? free.get(1).toString() : "",
+          Optional.empty(),
+          token,
+          now);
+    } else {
+      token.requireProtected(newcomer.path(), name, role);
     }
     return newcomer.request();
   }

@@ -4,8 +4,6 @@ import io.countersign.admin.AdminException;
 import io.countersign.admin.internal.backup.IrreversibleSteps;
 import io.countersign.admin.internal.backup.ReceiptExchange;
 import io.countersign.admin.internal.changes.RingUpdater;
-import io.countersign.admin.internal.changes.policy.Names;
-import io.countersign.admin.internal.hosts.survey.SeenTokens;
 import io.countersign.coordinator.LocksView;
 import io.countersign.coordinator.internal.assessment.Oversight;
 import io.countersign.coordinator.internal.assessment.Signs;
@@ -25,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Checks an {@link Order}, a change of the signing devices or of their key shares, before anybody
@@ -63,8 +60,7 @@ final class OrderCheck {
                 + ". Keep the devices running, and first bring back their tokens or restore their backups, as 'countersign status' says. A stolen device can still be revoked with 'countersign member revoke'");
       }
     }
-    notes(ring, after, new SeenTokens(updater.folder()).with(signs.deviceTokens()))
-        .forEach(updater::progress);
+    notes(ring, after).forEach(updater::progress);
     IrreversibleSteps.of(updater).resharing(after.policy().custody()).forEach(updater::progress);
   }
 
@@ -87,12 +83,8 @@ final class OrderCheck {
         .with(new ReceiptExchange(updater.folder(), ring).read(api));
   }
 
-  /**
-   * Returns the warnings about new nodes that lack an HSM or a backup, and about revoked devices.
-   *
-   * @param devicesWithHsm the names of the devices that have or had an HSM
-   */
-  static List<String> notes(Ring ring, Configuration after, Set<String> devicesWithHsm) {
+  /** Returns the warnings about new nodes that lack a backup, and about revoked devices. */
+  static List<String> notes(Ring ring, Configuration after) {
     List<String> notes = new ArrayList<>();
     List<String> withoutBackup = new ArrayList<>();
     for (var party : after.record().parties()) {
@@ -101,11 +93,6 @@ final class OrderCheck {
       if (ring.party(name).isEmpty()) {
         if (!ProtectionFindings.renewingPeers(ring, role).isEmpty()) {
           withoutBackup.add(name);
-        }
-        if (role == Role.DEVICE && !devicesWithHsm.isEmpty()) {
-          notes.add(
-              "WARNING: this ring uses tokens (%1$s), but %2$s keeps its shares in plain files unless its keys were made with --token. In that case, back it up, stop it, and run 'countersign node protect %2$s --token URI --token-pin-file PINFILE' on its host."
-                  .formatted(Names.listed(List.copyOf(devicesWithHsm)), name));
         }
       } else if (role == Role.DEVICE
           && !ring.revokes(name)

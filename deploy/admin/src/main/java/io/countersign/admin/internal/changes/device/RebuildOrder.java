@@ -7,6 +7,7 @@ import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.changes.join.Installer;
 import io.countersign.admin.internal.changes.join.Welcome;
 import io.countersign.admin.internal.changes.join.WordsCheck;
+import io.countersign.admin.internal.changes.party.FirstToken;
 import io.countersign.admin.internal.changes.party.JoinRequest;
 import io.countersign.admin.internal.changes.party.PartyChanges;
 import io.countersign.admin.internal.changes.party.RebuildRequest;
@@ -153,8 +154,13 @@ public final class RebuildOrder {
                 : "'countersign node install --interim-coordinator' here first"));
   }
 
-  /** Has the record signed. The ring reshares by itself once a new device runs. */
-  public ChangeResult apply(RingUpdater updater) throws IOException, InterruptedException {
+  /**
+   * Has the record signed. The ring reshares by itself once a new device runs.
+   *
+   * @param acceptsPlain true to admit a device without a token in place of one that had a token
+   */
+  public ChangeResult apply(RingUpdater updater, boolean acceptsPlain)
+      throws IOException, InterruptedException {
     Ring ring = updater.ring();
     Order order = new Order(ring, HolderSettings.DEFAULT);
     List<String> warnings = new ArrayList<>();
@@ -168,6 +174,8 @@ public final class RebuildOrder {
       List<JoinRequest> others = new ArrayList<>(request.nodes());
       if (old.isPresent()) {
         JoinRequest device = request.node(Role.DEVICE).orElseThrow();
+        new NewDeviceToken(FirstToken.NONE, acceptsPlain)
+            .requireIn(device, NewDeviceToken.peers(updater, old));
         List<JoinRequest> site =
             Stream.concat(
                     Stream.of(device),
@@ -279,9 +287,6 @@ public final class RebuildOrder {
                 warnings.add(
                     "The machine %s needs a new card: 'countersign member replace-card'."
                         .formatted(machine.name())));
-    if (node.role() == Role.SATELLITE) {
-      warnings.add("A satellite that has lost its log has every device switched on.");
-    }
     return warnings;
   }
 

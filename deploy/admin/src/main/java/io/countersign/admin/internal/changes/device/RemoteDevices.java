@@ -91,14 +91,17 @@ public final class RemoteDevices {
     return requests.stream().anyMatch(request -> request.name().equals(name));
   }
 
+  DeviceRequest request(String name) {
+    return requests.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
+  }
+
   /**
    * Returns a device for which there is a join request.
    *
    * @param model the device whose guard it gets
    */
   public NewDevice device(String name, Ring ring, String model) {
-    DeviceRequest request =
-        requests.stream().filter(one -> one.name().equals(name)).findFirst().orElseThrow();
+    DeviceRequest request = request(name);
     String beats = request.device().api();
     boolean guarded = ring.guard(model).isPresent();
     if (!guarded && request.nodes().stream().anyMatch(one -> one.role() == Role.HEARTBEAT)) {

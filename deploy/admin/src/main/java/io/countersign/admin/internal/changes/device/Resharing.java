@@ -17,6 +17,7 @@ import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The steps that the {@link DeviceChanges} share: new devices, the order, its progress, and the
@@ -71,15 +72,29 @@ final class Resharing {
   /**
    * Puts a device like {@code model} into the order, unless the ring has it. Without a join
    * request, it is created here.
+   *
+   * @param replaces true if it takes the model's place
    */
-  void admit(String name, String model) throws IOException {
+  void admit(String name, String model, boolean replaces, NewDeviceToken token)
+      throws IOException, InterruptedException {
     if (ring.inForce(Role.DEVICE).stream().noneMatch(device -> device.name().equals(name))) {
       holders.approvers().forEach(approver -> Names.approver(ring, approver));
+      List<String> peers =
+          NewDeviceToken.peers(updater, Optional.of(model).filter(old -> replaces));
+      if (remote.has(name)) {
+        token.requireIn(remote.request(name).device(), peers);
+      } else {
+        token.requireForLocal(peers);
+      }
       order.register(
           remote.has(name)
               ? remote.device(name, ring, model)
               : local.create(
-                  name, model, holders.approvers().isEmpty(), Clock.systemUTC().instant()),
+                  name,
+                  model,
+                  holders.approvers().isEmpty(),
+                  token.local(),
+                  Clock.systemUTC().instant()),
           model);
     }
   }

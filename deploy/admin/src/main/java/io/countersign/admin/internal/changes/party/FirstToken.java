@@ -15,7 +15,7 @@ import java.util.Optional;
 /**
  * Applies {@code --token} for the commands that create signing devices or approvers' nodes. It sets
  * up the PKCS#11 token before a node generates its secrets, so that none is ever written
- * unencrypted. Without a chosen token, it only warns.
+ * unencrypted.
  */
 public record FirstToken(Optional<TokenChoice> choice, Listener listener) {
   public static final FirstToken NONE = new FirstToken(Optional.empty(), Listener.SILENT);
@@ -23,6 +23,18 @@ public record FirstToken(Optional<TokenChoice> choice, Listener listener) {
   /** Returns true if a node of this role has secrets that a token protects. */
   public static boolean protects(Role role) {
     return role == Role.DEVICE || role == Role.AGENTS;
+  }
+
+  /**
+   * Returns the refusal of a command that would write plain secrets in place of protected ones.
+   *
+   * @param protection the protection that would be lost, as a clause
+   */
+  public static AdminException missing(String protection) {
+    return new AdminException(
+        Reason.REFUSED,
+        protection
+            + ", and this would write secrets as plain files: add --token URI --token-pin-file PINFILE, or accept plain files with --without token");
   }
 
   /** Refuses a token that would protect none of these nodes. */
@@ -46,7 +58,8 @@ public record FirstToken(Optional<TokenChoice> choice, Listener listener) {
   }
 
   /**
-   * Warns that a later node is about to get plain keys. Its host cannot tell what its peers use.
+   * Says that a later node is about to get plain keys. Its host cannot tell what its peers use, so
+   * the administrator's command checks the join request.
    */
   void warnIfPlain(Path folder, String node, Role role) {
     if (choice.isEmpty() && protects(role)) {

@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.changes.party;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.deploy.config.Endpoint;
@@ -13,6 +14,7 @@ import io.countersign.protocol.evidence.RecordKeys;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
 import io.countersign.protocol.evidence.Role;
+import io.countersign.protocol.evidence.internal.form.MayLack;
 import io.countersign.protocol.internal.record.KeyProof;
 import io.countersign.protocol.thresholdrsa.Octets;
 import java.io.IOException;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A party's request to join a ring, signed with its new identity key. That proves possession, but
@@ -29,14 +32,29 @@ import java.util.stream.Stream;
  * @param party the entry that the record is to list
  * @param api a coordinator's API address, or where a guarded device or service listens for
  *     heartbeats; otherwise empty
+ * @param token true if the party says that its keys are under a token; otherwise absent
  */
-public record JoinRequest(int v, RingRecord.PartyEntry party, String api) {
+@MayLack("token")
+public record JoinRequest(
+    int v,
+    RingRecord.PartyEntry party,
+    String api,
+    @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Boolean token) {
   public static final int VERSION = 1;
   private static final String TYPE = "countersign-join+jws";
   private static final String CHECK = "join";
   private static final int MAX_CHARS = 16 * 1024;
   private static final Pattern ADDRESS =
       Pattern.compile("([A-Za-z0-9._-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}]):[0-9]{1,5}");
+
+  /** Creates the request of a party whose keys are plain files. */
+  public JoinRequest(int v, RingRecord.PartyEntry party, String api) {
+    this(v, party, api, null);
+  }
+
+  public boolean hasToken() {
+    return Boolean.TRUE.equals(token);
+  }
 
   public String name() {
     return party.name();

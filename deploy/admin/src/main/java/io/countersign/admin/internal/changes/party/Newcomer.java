@@ -10,6 +10,7 @@ import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.protocol.engine.AgreementKey;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.SecretFile;
+import io.countersign.protocol.engine.internal.token.Protection;
 import io.countersign.protocol.evidence.Name;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.RingRecord;
@@ -111,7 +112,9 @@ public record Newcomer(Path path) {
               hex.formatHex(tls),
               "",
               false);
-      String text = new JoinRequest(JoinRequest.VERSION, entry, api).sign(identity) + "\n";
+      Boolean hasToken = Protection.of(path).isPresent() ? true : null;
+      String text =
+          new JoinRequest(JoinRequest.VERSION, entry, api, hasToken).sign(identity) + "\n";
       PrivateFiles.replace(path.resolve(REQUEST), text);
       return text;
     } catch (CertificateEncodingException e) {

@@ -83,8 +83,9 @@ public final class HostRebuild {
    * installed at once, since no record can be signed without it.
    *
    * @param token protects the new keys
+   * @param acceptsPlain true to make plain keys even for a node that had a token
    */
-  public Result begin(String name, FirstToken token) throws IOException {
+  public Result begin(String name, FirstToken token, boolean acceptsPlain) throws IOException {
     Optional<RebuildRequest> earlier = stored();
     for (JoinRequest node : earlier.map(RebuildRequest::nodes).orElse(List.of())) {
       require(
@@ -96,7 +97,7 @@ public final class HostRebuild {
     List<Plan.Seat> seats = lost.seats(welcome.withGuards(installation.settings().targets()));
     RebuildCheck check = new RebuildCheck(ring, folder, RebuildCheck::accepts, listener);
     check.requireUse(token, seats.stream().map(Plan.Seat::kind).toList());
-    check.run(lost.nodes(), token.choice().isPresent());
+    check.run(lost.nodes(), acceptsPlain || token.choice().isPresent());
     HostCheck.requireJava();
     ProbePorts.bind(
             seats.stream()

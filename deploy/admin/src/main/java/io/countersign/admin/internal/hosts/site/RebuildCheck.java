@@ -20,9 +20,9 @@ import java.util.function.Predicate;
 
 /**
  * Checks {@code ring rebuild --lost}, which replaces a host's lost nodes with new ones. It refuses
- * to give up a key share that is still needed and could be restored, and warns of the HSMs and
- * backups that the new nodes lack. A site's host cannot call the coordinator's API, so this goes by
- * the ring's configuration, the host's files and the other devices' ports.
+ * to give up an HSM unasked, or a key share that is still needed and could be restored. It warns of
+ * the backups that the new nodes lack. A site's host cannot call the coordinator's API, so this
+ * goes by the ring's configuration, the host's files and the other devices' ports.
  *
  * @param answers tells whether a node's port accepts a connection
  */
@@ -54,17 +54,18 @@ record RebuildCheck(
     return Files.exists(folder.node(node).path().resolve(Protection.FILE));
   }
 
-  void run(List<Ring.Party> lost, boolean withToken) {
+  /**
+   * @param hasChosen true if the operator has named a token, or accepted plain files
+   */
+  void run(List<Ring.Party> lost, boolean hasChosen) {
+    for (Ring.Party node : lost) {
+      if (!hasChosen && hasToken(node.name())) {
+        throw FirstToken.missing(node.name() + " had a token");
+      }
+    }
     lost.stream()
         .filter(node -> node.role() == Role.DEVICE)
         .forEach(device -> requireDispensable(device.name()));
-    for (Ring.Party node : lost) {
-      if (!withToken && hasToken(node.name())) {
-        listener.progress(
-            "WARNING: %s had a token, but its successor gets none without --token URI --token-pin-file PINFILE"
-                .formatted(node.name()));
-      }
-    }
     List<String> backedUp =
         lost.stream()
             .map(Ring.Party::name)

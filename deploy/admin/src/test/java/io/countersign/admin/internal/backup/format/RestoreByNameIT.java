@@ -14,7 +14,6 @@ import io.countersign.admin.internal.backup.renewing.Renewal;
 import io.countersign.admin.internal.backup.restoring.BackupSource;
 import io.countersign.admin.internal.backup.restoring.Restore;
 import io.countersign.admin.internal.backup.restoring.RestoredRenewal;
-import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.changes.join.Installation;
 import io.countersign.admin.internal.changes.join.Welcome;
 import io.countersign.admin.internal.changes.party.Newcomer;
@@ -151,7 +150,7 @@ class RestoreByNameIT {
   private Restore restore(List<Path> answers) throws IOException {
     var trust = new BackupTrust(List.of(ring.genesis().hex()), Optional.of(welcome()), false);
     return new Restore(
-        home, ring.name(), trust, new CustodianCards(List.of()), answers, listener, token);
+        home, ring.name(), trust, new CustodianCards(List.of()), answers, listener, token, false);
   }
 
   private PieceExchange.Request ask(BackupSource source) throws Exception {
@@ -239,7 +238,8 @@ class RestoreByNameIT {
             new CustodianCards(List.of()),
             List.of(),
             listener,
-            Optional.empty());
+            Optional.empty(),
+            false);
 
     restore.nodes(before(2), false);
     assertThat(lines).noneMatch(line -> line.startsWith(warning));
@@ -264,7 +264,8 @@ class RestoreByNameIT {
             new CustodianCards(List.of()),
             answers,
             listener,
-            Optional.empty());
+            Optional.empty(),
+            false);
 
     assertThatThrownBy(() -> restore.nodes(source, false)).hasMessageContaining("--replace");
     answers.addAll(answer(((Restore.NeedsPieces) restore.nodes(source, true)).request()));
@@ -272,27 +273,16 @@ class RestoreByNameIT {
   }
 
   @Test
-  void aLostTokenIsNamedBeforeASecretIsWritten(@TempDir Path hsm) throws Exception {
+  void aLostTokenIsRefusedBeforeASecretIsWritten(@TempDir Path hsm) throws Exception {
     Optional<TokenChoice> choice = Optional.of(SoftToken.in(hsm).choice());
     new SecretMove(folder(lost).node(NODE).config(), Listener.SILENT).to(choice, false);
     List<Path> file = List.of(sealNode(-1).path());
     List<Path> answers = answer(ask(before(0)));
-    listener =
-        new Listener() {
-          @Override
-          public void progress(String line) {
-            lines.add(line);
-          }
-
-          @Override
-          public boolean confirm(List<String> consequences) {
-            assertThat(folder(home).stagedRestores()).isEmpty();
-            return consequences.stream().noneMatch(line -> line.contains("web had a token"));
-          }
-        };
 
     assertThatThrownBy(() -> restore(answers).parties(file, false))
-        .hasMessage(RingUpdater.NOT_CONFIRMED);
+        .hasMessageContainingAll("web had a token", "--token URI", "--without token");
+    assertThat(folder(home).stagedRestores()).isEmpty();
+    assertThat(folder(home).node(NODE).path()).doesNotExist();
     assertThat(lines).anyMatch(line -> line.contains("this host has no store"));
     token = choice;
     restore(answers).parties(file, false);

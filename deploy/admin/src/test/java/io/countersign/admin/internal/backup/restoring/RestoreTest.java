@@ -73,7 +73,7 @@ class RestoreTest {
 
   private Restore restore(Path... answers) {
     return new Restore(
-        home, ring.name(), trust, NO_CARDS, List.of(answers), lines::add, Optional.empty());
+        home, ring.name(), trust, NO_CARDS, List.of(answers), lines::add, Optional.empty(), false);
   }
 
   @Test

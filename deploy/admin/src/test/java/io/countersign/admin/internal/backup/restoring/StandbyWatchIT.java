@@ -60,6 +60,7 @@ class StandbyWatchIT {
   private final List<Taken> taken = new ArrayList<>();
   private FakeTicker.Event duringTakeover = () -> {};
   private Optional<TokenChoice> token = Optional.empty();
+  private boolean acceptsPlain;
   private CustodianCards cards = new CustodianCards(List.of());
 
   @TempDir private Path home;
@@ -110,7 +111,8 @@ class StandbyWatchIT {
     BackupTrust trust =
         new BackupTrust(List.of(HotRing.RING.genesis().hex()), Optional.empty(), false);
     Restore restore =
-        new Restore(home, HotRing.RING.name(), trust, cards, List.of(), lines::add, token);
+        new Restore(
+            home, HotRing.RING.name(), trust, cards, List.of(), lines::add, token, acceptsPlain);
     new StandbyWatch(
             restore, source, DOWNTIME, unused -> live, this::restore, this::confirm, ticker)
         .takeOver(/* replace= */ true);
@@ -163,17 +165,25 @@ class StandbyWatchIT {
     assertThat(confirmed).contains(240L).doesNotContain(300L);
   }
 
-  @ParameterizedTest
-  @CsvSource({"0, 1, 1", "10, 700, 1", "50, 20, 0"})
-  void itWarnsOnceThatItLacksTheRingsToken(int tokenAt, int seconds, int warnings) {
-    DeviceToken reported = new DeviceToken(DEVICE, DeviceToken.WORKS, "HSM", "key");
-    if (tokenAt == 0) {
-      live.tokens.add(reported);
-    } else {
-      ticker.in(tokenAt, () -> live.tokens.add(reported));
-    }
-    watchFor(seconds);
-    assertThat(lines).filteredOn(line -> line.contains("--token URI")).hasSize(warnings);
+  @Test
+  void itStartsWithoutTheRingsTokenOnlyIfThatIsAccepted() throws Exception {
+    live.tokens.add(new DeviceToken(DEVICE, DeviceToken.WORKS, "HSM", "key"));
+    loseDeviceIn(10);
+    assertThatThrownBy(this::watch).hasMessageContainingAll("--token URI", "--without token");
+    assertThat(kept).doesNotExist();
+
+    acceptsPlain = true;
+    watch();
+    assertThat(taken).hasSize(1);
+  }
+
+  @Test
+  void itDoesNotTakeOverOnceTheRingHasGotAToken() {
+    ticker.in(10, () -> live.tokens.add(new DeviceToken(DEVICE, DeviceToken.WORKS, "HSM", "key")));
+    loseDeviceIn(400);
+    watchFor(700);
+    assertThat(taken).isEmpty();
+    assertThat(lines).anyMatch(line -> line.contains("--token URI"));
   }
 
   @Test

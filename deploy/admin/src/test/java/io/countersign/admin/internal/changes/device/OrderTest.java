@@ -3,6 +3,7 @@ package io.countersign.admin.internal.changes.device;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.admin.internal.changes.party.FirstToken;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.protocol.evidence.Custody;
 import io.countersign.protocol.evidence.Ring;
@@ -45,7 +46,8 @@ class OrderTest {
 
   private NewDevice create(String name) throws IOException {
     Files.createDirectories(RingFolder.of(home, ring.name()).node(TestRing.COORDINATOR).path());
-    return new LocalDevices(ring, home).create(name, "device-1", true, Instant.now());
+    return new LocalDevices(ring, home)
+        .create(name, "device-1", true, FirstToken.NONE, Instant.now());
   }
 
   @Test
@@ -89,6 +91,20 @@ class OrderTest {
     assertThat(pending(TestRing.MAIN).holder("opal").orElseThrow().approvers())
         .containsExactly("bo", "cy");
     assertThat(ring.policy().custody().reshare(RingRecord.SWA)).isEmpty();
+  }
+
+  @Test
+  void theAdminKeysThresholdStaysAMajority() throws IOException {
+    List<String> opal = List.of("opal");
+    sign(
+        order()
+            .register(create("opal"), "device-1")
+            .add(ring.swa(), opal, Optional.empty())
+            .add(main(), opal, Optional.empty()));
+
+    assertThat(pending(RingRecord.SWA).threshold()).isEqualTo(3);
+    assertThat(pending(TestRing.MAIN).threshold()).isEqualTo(2);
+    assertThat(order().add(ring.swa(), opal, Optional.empty()).change().changesNothing()).isTrue();
   }
 
   @Test

@@ -298,7 +298,6 @@ class LaterHostIT {
     TestPeople people = new TestPeople(MADE);
     sign(people.handOver(ring, "ada", "bo", "cy"));
     begin(2, false);
-    assertThat(thresholdWithFra(Optional.empty())).isEqualTo(2);
 
     people.upgrade(ring);
 

@@ -78,9 +78,10 @@ class RebuildCheckTest {
   }
 
   @Test
-  void aDroppedTokenIsNamed() throws IOException {
+  void aTokenIsNotDroppedUnasked() throws IOException {
     keepFiles();
-    assertThat(rebuild(false, "")).contains("had a token");
+    assertThatThrownBy(() -> rebuild(false, ""))
+        .hasMessageContainingAll("had a token", "--without token");
     assertThat(rebuild(true, "")).doesNotContain("WARNING");
   }
 

@@ -17,6 +17,7 @@ import io.countersign.deploy.cli.internal.options.PastConverter;
 import io.countersign.deploy.cli.internal.options.ProposerOptions;
 import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.options.TokenOptions;
+import io.countersign.deploy.cli.internal.options.WithoutTokenOption;
 import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.local.LocalRing;
@@ -57,6 +58,7 @@ public final class RestoreCommand implements Callable<Integer> {
   @Mixin private RingOptions options = new RingOptions();
   @Mixin private TrustOptions trust = new TrustOptions();
   @Mixin private TokenOptions token = new TokenOptions();
+  @Mixin private WithoutTokenOption plain = new WithoutTokenOption();
   @Mixin private Custodians custodians = new Custodians();
   @Mixin private RestoreRecordOptions record = new RestoreRecordOptions();
 
@@ -136,7 +138,8 @@ public final class RestoreCommand implements Callable<Integer> {
             custodians.cards(options.isNonInteractive()),
             answers,
             record.listener(options),
-            token.choice());
+            token.choice(),
+            plain.isGivenInPlaceOf(token));
     Restore.Result result =
         store.isPresent()
             ? restore.store(paths, store.get().toAbsolutePath())
@@ -168,7 +171,8 @@ public final class RestoreCommand implements Callable<Integer> {
             cards,
             answers,
             record.listener(options),
-            token.choice());
+            token.choice(),
+            plain.isGivenInPlaceOf(token));
     return finish(
         (Restore.Restored) new StandbyWatch(restore, paths.get(0), downtime).takeOver(replace));
   }

@@ -2,11 +2,14 @@ package io.countersign.deploy.cli.internal.device;
 
 import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.changes.device.DeviceChanges;
+import io.countersign.admin.internal.changes.device.NewDeviceToken;
 import io.countersign.admin.internal.changes.policy.Names;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.member.JoinOptions;
 import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.TokenOptions;
+import io.countersign.deploy.cli.internal.options.WithoutTokenOption;
 import io.countersign.deploy.cli.internal.options.Writes;
 import java.io.IOException;
 import java.util.List;
@@ -36,6 +39,8 @@ public final class AddDeviceCommand implements Callable<Integer> {
   @Mixin private ChangeOptions change = new ChangeOptions();
   @Mixin private HolderOptions holders = new HolderOptions();
   @Mixin private JoinOptions join = new JoinOptions();
+  @Mixin private TokenOptions token = new TokenOptions();
+  @Mixin private WithoutTokenOption plain = new WithoutTokenOption();
 
   @Parameters(
       paramLabel = "NAME",
@@ -58,7 +63,7 @@ public final class AddDeviceCommand implements Callable<Integer> {
       names = "--threshold",
       paramLabel = "T",
       description =
-          "The new threshold of those keys (default: as now; in a new or upgraded ring, a majority of sites stays one).")
+          "The new threshold of those keys (default: as now, but a majority stays one for the admin key and among sites).")
   private Optional<Integer> threshold = Optional.empty();
 
   @Override
@@ -69,7 +74,14 @@ public final class AddDeviceCommand implements Callable<Integer> {
     try (RingUpdater updater = change.open(options)) {
       return options.report(
           new DeviceChanges(updater, options.home(), holders.settings())
-              .add(named, keyNames, noKey, threshold, join.words(options), join.output(options)));
+              .add(
+                  named,
+                  keyNames,
+                  noKey,
+                  threshold,
+                  new NewDeviceToken(token.first(), plain.isGivenInPlaceOf(token)),
+                  join.words(options),
+                  join.output(options)));
     }
   }
 }

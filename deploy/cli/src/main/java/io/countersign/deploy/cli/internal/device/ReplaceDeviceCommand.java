@@ -2,10 +2,13 @@ package io.countersign.deploy.cli.internal.device;
 
 import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.admin.internal.changes.device.DeviceChanges;
+import io.countersign.admin.internal.changes.device.NewDeviceToken;
 import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.member.JoinOptions;
 import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.TokenOptions;
+import io.countersign.deploy.cli.internal.options.WithoutTokenOption;
 import io.countersign.deploy.cli.internal.options.Writes;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -32,6 +35,8 @@ public final class ReplaceDeviceCommand implements Callable<Integer> {
   @Mixin private ChangeOptions change = new ChangeOptions();
   @Mixin private HolderOptions holders = new HolderOptions();
   @Mixin private JoinOptions join = new JoinOptions();
+  @Mixin private TokenOptions token = new TokenOptions();
+  @Mixin private WithoutTokenOption plain = new WithoutTokenOption();
 
   @Parameters(paramLabel = "OLD", description = "The device to replace.")
   private String old = "";
@@ -52,7 +57,13 @@ public final class ReplaceDeviceCommand implements Callable<Integer> {
     try (RingUpdater updater = change.open(options)) {
       return options.report(
           new DeviceChanges(updater, options.home(), holders.settings())
-              .replace(old, typed, now, join.words(options), join.output(options)));
+              .replace(
+                  old,
+                  typed,
+                  now,
+                  new NewDeviceToken(token.first(), plain.isGivenInPlaceOf(token)),
+                  join.words(options),
+                  join.output(options)));
     }
   }
 }

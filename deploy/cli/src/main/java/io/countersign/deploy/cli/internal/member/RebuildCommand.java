@@ -9,6 +9,7 @@ import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
 import io.countersign.deploy.cli.internal.options.HomeOptions;
 import io.countersign.deploy.cli.internal.options.TokenOptions;
+import io.countersign.deploy.cli.internal.options.WithoutTokenOption;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -48,6 +49,7 @@ public final class RebuildCommand implements Callable<Integer> {
   @Mixin private NodeOptions settings = new NodeOptions();
 
   @Mixin private TokenOptions token = new TokenOptions();
+  @Mixin private WithoutTokenOption plain = new WithoutTokenOption();
 
   @Parameters(paramLabel = "FILE", description = "The file from 'countersign node welcome'.")
   private Path file = Path.of("");
@@ -87,7 +89,9 @@ public final class RebuildCommand implements Callable<Integer> {
         new HostRebuild(
             home, new Installation(file, fingerprint, Map.of(), settings.settings()), Console::say);
     Optional<HostRebuild.Result> result =
-        lost.isEmpty() ? host.finish() : Optional.of(host.begin(lost, token.first()));
+        lost.isEmpty()
+            ? host.finish()
+            : Optional.of(host.begin(lost, token.first(), plain.isGivenInPlaceOf(token)));
     if (result.isEmpty()) {
       throw new CommandFailure(
           ExitCode.PENDING,

@@ -13,6 +13,7 @@ import io.countersign.deploy.cli.internal.change.ChangeOptions;
 import io.countersign.deploy.cli.internal.inbox.ConnectionCommand;
 import io.countersign.deploy.cli.internal.options.DefaultOutput;
 import io.countersign.deploy.cli.internal.options.RingOptions;
+import io.countersign.deploy.cli.internal.options.WithoutTokenOption;
 import io.countersign.deploy.cli.internal.options.Writes;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FindingText;
@@ -52,6 +53,8 @@ public final class ReplaceNodeCommand implements Callable<Integer> {
   @Mixin private HandoverOptions handover = new HandoverOptions();
 
   @Mixin private NodeOptions settings = new NodeOptions();
+
+  @Mixin private WithoutTokenOption plain = new WithoutTokenOption();
 
   @Parameters(
       paramLabel = "FILE",
@@ -105,7 +108,7 @@ public final class ReplaceNodeCommand implements Callable<Integer> {
             "Give the new %s to those who approve, in a way that they trust. Their old one works again after this change"
                 .formatted(target));
       }
-      int exit = options.report(order.apply(updater));
+      int exit = options.report(order.apply(updater, plain.isGiven()));
       List<Step> left = order.afterTheft(updater.ring());
       if (!left.isEmpty()) {
         Console.say("Once 'countersign ring rebuild' has started the new nodes:");
