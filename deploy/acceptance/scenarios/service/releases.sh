@@ -96,7 +96,8 @@ must cs release trust-service new.jwks
 says 1 differ cmp trust.jwks new.jwks
 fetch_with() { cs release fetch pump --from "$url" --trust "$1.jwks" --key P-1.key --cert P-1.pem --into online "${@:2}"; }
 for file in trust new; do must fetch_with $file --suite x509-two-way; done
-says 0 'retire-link' cs service key rotate-link --finish
+says 1 'add --yes' cs service key rotate-link --finish --non-interactive
+says 0 'retire-link' cs service key rotate-link --finish --yes
 must cs service key retire-link "$(grep -oE '[0-9a-f]{64}' said)" --yes
 says 3 'another recipient' fetch_with trust
 must fetch_with new

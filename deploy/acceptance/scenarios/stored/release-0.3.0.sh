@@ -29,7 +29,7 @@ for sealed in first:row-1 second:row-2; do
   must cs service 'do' decrypt "${invoices[@]}" --context "${sealed#*:}" "invoice.${sealed%:*}" -o opened --force
   must cmp opened invoice
 done
-must cs service key rotate-link --finish
+must cs service key rotate-link --finish --yes
 
 # lego renews with its account, and makes no other.
 tls=$nodes/../client/acme/acme/tls.pem

@@ -7,6 +7,7 @@ import io.countersign.admin.internal.service.OperatorClient;
 import io.countersign.admin.internal.service.Publisher;
 import io.countersign.deploy.cli.CommandFailure;
 import io.countersign.deploy.cli.ExitCode;
+import io.countersign.deploy.cli.internal.terminal.Confirmation;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.service.internal.admin.ReleaseActs;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -48,6 +50,8 @@ final class LinkCommands {
         "Give terminals a file from 'countersign release trust-service', and then add --finish."
       })
   static final class Rotate extends AdminCommand {
+    @Mixin private Confirmation confirmation = new Confirmation();
+
     @Option(
         names = "--finish",
         description = "Drop the old keys. Terminals that trust them get nothing more.")
@@ -55,6 +59,11 @@ final class LinkCommands {
 
     @Override
     ExitCode run(OperatorClient service) throws InterruptedException {
+      if (finish) {
+        confirmation.require(
+            List.of("Terminals that trust only the old link keys will get nothing more."),
+            options().isNonInteractive());
+      }
       // A service of release 0.3.0 does not say what it dropped.
       Map<?, ?> answer = service.post("rotate-link", new ReleaseActs.Rotation(finish), Map.class);
       List<String> text = new ArrayList<>();
