@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { cases, contentOf } from './copy-vectors.js';
 import { ada, canApprove, choose, look, node, open, page, ring, sees, visit } from './mock-page.js';
-import { altered, described, sha256 } from './mock-ring.js';
+import { PAGES, altered, described, sha256 } from './mock-ring.js';
 import { axe, decide, openRequest, press, signOut } from './people.js';
 import { stored } from './secrets.js';
 
@@ -208,6 +208,21 @@ test('a file that cannot be compared raises no alarm, and does not stop the appr
   assert.ok(await canApprove());
   assert.deepEqual(await axe(page), []);
   await look('copy-unknown');
+});
+
+test('a copy matches a requester’s own text only once the approver confirms that text', async () => {
+  const { authenticodeOf } = await import(new URL('core/authenticode.js', PAGES));
+  const { signed } = await authenticodeOf(new Blob([contentOf('boot.efi')]), 'SHA-256', 'App 9.9 <b>final</b>', {});
+  await open(ring.ask('boot.efi', Buffer.from(await signed.arrayBuffer())));
+  await choose(['boot.efi', contentOf('boot.efi')]);
+  await sees('The requester chose this text');
+  await sees(/^App 9.9 <b>final<\/b>$/);
+  assert.equal(await canApprove(), false);
+  assert.deepEqual(await axe(page), []);
+  await look('own-text');
+  await press(page, 'Confirm this text');
+  await sees('This is the document');
+  assert.ok(await canApprove());
 });
 
 test('an OpenPGP key signature names no file, and asks for no copy', async () => {

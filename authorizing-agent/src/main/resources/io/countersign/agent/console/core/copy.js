@@ -15,7 +15,7 @@ import { readJson } from './json.js';
 import { endsInTrailer } from './openpgp.js';
 import { hasControls } from './request.js';
 import { isRpm, readRpm } from './rpm.js';
-import { FILE_PURPOSES, fileOf, isDirectory, isKeySignature, parseName, statedFile } from './subject.js';
+import { FILE_PURPOSES, isDirectory, isKeySignature, parseName, statedFile } from './subject.js';
 
 /** @import {Bytes} from './bytes.js' */
 /** @import {Watch} from './digest.js' */

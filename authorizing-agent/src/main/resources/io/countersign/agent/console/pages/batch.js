@@ -47,7 +47,7 @@ function resultOf(id, rows, omitted) {
   const [same, other, unknown, without] = ['matches', 'differs', 'unknown', undefined].map((verdict) => rows.filter(({ finding }) => finding?.verdict === verdict));
   if (other.length) return { match: 'differs', message: notice('bad', 'Not all copies match', 'These differ: ', names(other)) };
   const textOf = (/** @type {Row} */ { finding }) => (finding?.verdict === 'unknown' ? finding.text : undefined);
-  const open = unknown.filter((row) => !textOf(row));
+  const open = unknown.filter((row) => textOf(row) === undefined);
   const noFiles = new Set(rows.filter(({ entry, forFiles, finding }) => !isComparable(entry, forFiles, finding?.verdict === 'matches' ? finding.format : undefined)));
   const hashes = same.filter(({ entry, finding }) => finding?.verdict === 'matches' && mayBeHash(entry, finding));
   const missing = without.filter((row) => !noFiles.has(row));

@@ -1,6 +1,6 @@
 // Compares a request with the approver's own files. They are read in this page; only a CSR is sent to the server.
 import { hex, utf8 } from '../core/bytes.js';
-import { compareCopy, hasOwnComment, needsCopy } from '../core/copy.js';
+import { compareCopy, needsCopy } from '../core/copy.js';
 import { trustedComment } from '../core/derive.js';
 import { FORMATS } from '../core/formats.js';
 import { fill, h, safeText } from '../ui/dom.js';
@@ -13,8 +13,9 @@ import { decoded, sentence, warningList } from './document.js';
 /** @import {Request} from '../core/request.js' */
 /** @import {Finding, Wanted} from '../core/copy.js' */
 /** @typedef {'none' | 'matches' | 'typed' | 'differs' | 'incomplete'} Match `none` also if a file cannot be compared; `typed` for a digest */
-/** @typedef {{match: Match, message: Node | null, confirmed?: boolean}} Result `confirmed` as in a finding */
-/** @typedef {(files: File[], watch: import('../core/digest.js').Watch) => Promise<Result>} Compare */
+/** @typedef {{match: Match, message: Node | null, confirmed?: boolean, texts?: string[]}} Result
+ *   `confirmed` as in a finding; `texts` are the requester's own, which the approver must confirm before their files match */
+/** @typedef {(files: File[], watch: import('../core/copy.js').Comparing) => Promise<Result>} Compare */
 
 const LARGEST_CSR = 64 << 10;
 const ASK_WHY = 'Ask the requester why, before you decide.';
@@ -41,6 +42,8 @@ export function copiesCard({ id, compare, forget, several, csr, spoken, onMatch,
     h('span', {}, h('strong', {}, several ? 'Choose your copies' : 'Choose your copy'), several ? ' or drop their folder here' : ' or drop it here'),
     h('span', { class: 'muted small' }, csr ? 'A certificate request (CSR) is sent to this server. Other files stay on this device.' : 'Files stay on this device.'));
   let turn = new AbortController();
+  /** The signed texts that the approver has confirmed. @type {Set<string>} */
+  const texts = new Set();
 
   /** @param {Result} outcome */
   function show({ match, message, confirmed }) {
@@ -76,12 +79,23 @@ export function copiesCard({ id, compare, forget, several, csr, spoken, onMatch,
     const mine = AbortSignal.any([signal, (turn = new AbortController()).signal]);
     const progress = h('progress', { 'aria-label': 'Reading' });
     show({ match: 'incomplete', message: progress });
-    const outcome = await compare(files, { signal: mine, onProgress: (fraction) => (progress.value = fraction) })
+    /** @type {Result} */
+    const outcome = await compare(files, { signal: mine, texts, onProgress: (fraction) => (progress.value = fraction) })
       .catch((error) => ({ match: /** @type {Match} */ ('incomplete'), message: errorNotice(error) }));
     input.value = '';
     if (mine.aborted) return;
     show(outcome);
+    result.append(...(outcome.texts ?? []).map((text) => textToConfirm(text, files)));
     result.scrollIntoView({ block: 'nearest' });
+  }
+
+  /** Offers to confirm a signed text, and then compares the files again. @param {string} text @param {File[]} files */
+  function textToConfirm(text, files) {
+    return notice('warn', 'The requester chose this text', h('div', {}, 'Verifiers show it as the signer’s word about the file, and no copy confirms it:'),
+      h('p', { class: 'mono' }, safeText(text)), button('Confirm this text', () => {
+        texts.add(text);
+        return take(files);
+      }));
   }
 
   for (const type of /** @type {const} */ (['dragover', 'dragleave', 'drop'])) {
@@ -128,6 +142,9 @@ export function oneCopy(id, wanted, found) {
     if (finding.verdict === 'differs') {
       return { match: 'differs', message: notice('bad', `This is not the ${noun}`, name, finding.why ? safeText(`: ${finding.why}.`) : ' is not what the signature would cover.', ` ${ASK_WHY}`) };
     }
+    if (finding.verdict === 'unknown' && finding.text !== undefined) {
+      return { match: 'incomplete', texts: [finding.text], message: notice('info', 'This file does not match yet', name, `: ${finding.why}.`) };
+    }
     if (finding.verdict === 'unknown') {
       const verdict = notice('info', 'This file cannot be compared', name, ` is neither confirmed nor ruled out: ${finding.why}. ${wayOn(wanted)}`);
       return { match: 'none', message: h('div', { class: 'stack' }, verdict, (wanted.subject || (wanted.form === 'digest' && wanted.size >= 0)) && inTerminal(id, 'FILE')) };
@@ -137,7 +154,6 @@ export function oneCopy(id, wanted, found) {
     const also = [...Object.entries(confirmed ? {} : parameters), ...commentOf(finding, wanted)];
     const message = h('div', { class: 'stack' }, notice('ok', `This is the ${noun}`, name, ` ${COVERED[format] ?? FORMATS[format].covered}`),
       wanted.subject && !confirmed && notice('warn', 'Your copy does not confirm the stated size and SHA-256', 'The requester’s file may be only a part of yours, or differ in what is not signed.'),
-      hasOwnComment(wanted, finding) && notice('warn', 'The trusted comment is signed too', 'It has other text than a time and the file’s name, so read it.'),
       also.length > 0 && facts(also.map(([label, value]) => [sentence(label), safeText(value)])));
     return { match: 'matches', confirmed, message };
   };

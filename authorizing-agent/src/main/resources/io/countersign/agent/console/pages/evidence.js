@@ -2,7 +2,7 @@
 import { base64url } from '../core/bytes.js';
 import { TOO_LARGE } from '../core/channel.js';
 import { afterCode } from '../core/codes.js';
-import { compareCopy } from '../core/copy.js';
+import { compareSigned } from '../core/copy.js';
 import { hashFile, isDocument } from '../core/digest.js';
 import { CallFailed } from '../core/errors.js';
 import { fileOf, plainName } from '../core/subject.js';
@@ -121,7 +121,7 @@ async function describe(file) {
 function compareInFormat(copy, { size, digest, evidence: { name, algorithm, file } }) {
   const subject = file?.format && file.sha256 ? file : undefined;
   if (['', 'raw'].includes(fileOf({ name, subject }).format)) return undefined;
-  return compareCopy(copy, { name, purpose: 'document', alg: algorithm, size, digest, subject, form: 'content', content: null, spki: '', fingerprints: null });
+  return compareSigned(copy, { name, purpose: 'document', alg: algorithm, size, digest, subject, form: 'content', content: null, spki: '', fingerprints: null });
 }
 
 /** @param {Report} found @param {import('../core/copy.js').Finding} [finding] @param {boolean} [given] true if a document was chosen */

@@ -1,5 +1,5 @@
 // Remembers the requests whose comparison failed, so that opening a sheet again does not offer Approve.
-// Open tabs share them in memory. For a reload, the sheet's entry in the history has a mark, which says nothing of a file.
+// Open tabs share them in memory. To survive a reload, the history entry keeps the request's id, and nothing about the file.
 
 const channel = new BroadcastChannel('countersign-mismatches');
 
