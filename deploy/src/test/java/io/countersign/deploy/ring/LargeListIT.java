@@ -12,6 +12,7 @@ import io.countersign.admin.internal.session.OidcSession;
 import io.countersign.admin.internal.session.SigningSession;
 import io.countersign.admin.internal.signing.Demands;
 import io.countersign.admin.internal.signing.ListSigning;
+import io.countersign.admin.internal.signing.KnownOpenPgpKeys;
 import io.countersign.admin.internal.signing.ListVerification;
 import io.countersign.admin.internal.signing.ListedFiles;
 import io.countersign.admin.internal.signing.RawJob;
@@ -102,7 +103,7 @@ class LargeListIT {
     assertThat(sign(files).release()).isEqualTo(first.release());
     assertThat(
             new ListVerification(files, TrustAnchor.of(ring.made.pin()), new Demands(List.of()))
-                .run()
+                .run(new KnownOpenPgpKeys(folder))
                 .failure())
         .isEmpty();
   }

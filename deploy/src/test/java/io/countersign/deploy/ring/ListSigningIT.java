@@ -155,11 +155,11 @@ class ListSigningIT {
     return sign(files, /* force= */ false);
   }
 
-  private static ListVerification.Result verify(ListedFiles files, String... demands)
+  private ListVerification.Result verify(ListedFiles files, String... demands)
       throws IOException {
     return new ListVerification(
             files, TrustAnchor.of(ring.made.pin()), new Demands(List.of(demands)))
-        .run();
+        .run(new KnownOpenPgpKeys(folder.resolve("home")));
   }
 
   private static void assertFails(ListVerification.Result result, Kind kind, String cause) {
@@ -558,15 +558,14 @@ class ListSigningIT {
     Path client = Files.createDirectories(folder.resolve("home/rings/local/client"));
     Path conf = client.resolve("client.conf");
     KeyCertificates.keep(conf, key.publicKey(), Octets.of(valid.encoded()));
-    KnownOpenPgpKeys known = new KnownOpenPgpKeys(folder.resolve("home"));
-    assertThat(known.applyTo(verify(list(RULES))).failure()).isEmpty();
+    assertThat(verify(list(RULES)).failure()).isEmpty();
 
     CertificateEdits edits = new CertificateEdits(valid, rsa, Instant.now().plusSeconds(5));
     var revocation = edits.revoke(valid.primary(), CertificateEdits.Cause.RETIRED);
     OpenPgpCertificate revoked =
         edits.apply(revocation, List.of(signature(revocation.get(0).toBeSigned())));
     KeyCertificates.keep(conf, key.publicKey(), Octets.of(revoked.encoded()));
-    assertFails(known.applyTo(verify(list(RULES))), Kind.EXPIRED, "was revoked");
+    assertFails(verify(list(RULES)), Kind.EXPIRED, "was revoked");
   }
 
   private static Octets signature(ToBeSigned bytes) {

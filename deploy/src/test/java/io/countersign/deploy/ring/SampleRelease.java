@@ -7,6 +7,7 @@ import io.countersign.admin.Listener;
 import io.countersign.admin.internal.session.OidcSession;
 import io.countersign.admin.internal.signing.Demands;
 import io.countersign.admin.internal.signing.ListSigning;
+import io.countersign.admin.internal.signing.KnownOpenPgpKeys;
 import io.countersign.admin.internal.signing.ListVerification;
 import io.countersign.admin.internal.signing.ListedFiles;
 import io.countersign.admin.internal.signing.SigningList;
@@ -280,7 +281,7 @@ final class SampleRelease {
   ListVerification.Result verify(String list, String... demands) throws IOException {
     return new ListVerification(
             files(list), TrustAnchor.of(ring.made.pin()), new Demands(List.of(demands)))
-        .run();
+        .run(new KnownOpenPgpKeys(folder));
   }
 
   Path path(String name) {

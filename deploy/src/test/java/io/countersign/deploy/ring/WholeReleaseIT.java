@@ -207,6 +207,49 @@ class WholeReleaseIT {
   }
 
   @Test
+  void anIndexVouchesForADigestOnlyAtItsOwnPath() throws Exception {
+    String stanza = "Package: %1$s%nFilename: pool/%1$s.deb%nSHA256: %2$s%n%n";
+    StringBuilder packages = new StringBuilder();
+    for (String name : List.of("a", "b")) {
+      release.write("signed/pool/" + name + ".deb", name.getBytes(UTF_8));
+      packages.append(stanza.formatted(name, Octets.of(name.getBytes(UTF_8)).sha256().hex()));
+    }
+    release.write("signed/Packages", packages.toString().getBytes(UTF_8));
+    String line = Octets.of(release.read("signed/Packages")).sha256().hex() + "  Packages\n";
+    String own = "0".repeat(64) + "  SHA256SUMS\n";
+    release.write("signed/SHA256SUMS", (line + own).getBytes(UTF_8));
+    release.sign(SECOND);
+    assertThat(verdict(FIRST)).isEmpty();
+
+    release.write("signed/pool/a.deb", "b".getBytes(UTF_8));
+    release.write("signed/other/b.deb", "b".getBytes(UTF_8));
+    assertThat(verdict(FIRST)).contains("does not cover", "pool/a.deb", "other/b.deb");
+  }
+
+  @Test
+  void aListOfAnotherHashIsNotTakenForAStaleOne() throws Exception {
+    release.write("signed/B2SUMS", ("0".repeat(128) + "  app.exe\n").getBytes(UTF_8));
+    release.writeList(
+        SECOND, new String(release.read(SECOND), UTF_8).replace("SHA256SUMS", "SHA256SUMS, B2SUMS"));
+    release.sign(SECOND);
+
+    assertThat(verdict(SECOND)).isEmpty();
+  }
+
+  @Test
+  void aSecondListOfOneRoundAdmitsNoCopies() throws IOException {
+    String second = new String(release.read(SECOND), UTF_8);
+    release.write("later.conf", second.replaceFirst("(to = \"[^\"]*)", "$1/x").getBytes(UTF_8));
+    for (String name : honest.keySet()) {
+      if (name.matches("signed/(SHA256SUMS|repodata/repomd.xml).asc")) {
+        release.write(name.replace("signed/", "signed/x/"), release.read(name));
+      }
+    }
+
+    assertThat(verdict(FIRST)).contains("does not cover", "signed/x/SHA256SUMS.asc");
+  }
+
+  @Test
   void aLinkedDirectoryIsRefused() throws IOException {
     Files.move(release.path("signed/arm"), release.path("elsewhere"));
     Files.createSymbolicLink(release.path("signed/arm"), release.path("elsewhere"));

@@ -9,7 +9,12 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -29,17 +34,31 @@ final class IndexText {
   private static final Pattern SEPARATORS = Pattern.compile("[\\s/\\\\\"'<>()\\[\\]*,:=]+");
   private static final String DIGEST = "(?<digest>\\p{XDigit}{32,128}+)";
 
+  /** Ends the record of one file: a stanza of apt, an element of dnf, or an item of YAML or JSON. */
+  private static final Pattern RECORD_END =
+      Pattern.compile("\\n\\s*\\n|</(?:data|package)>|\\n\\s*- |\\}\\s*,\\s*\\{");
+
+  /** A SHA-256 or SHA-512 in hex or Base64. */
+  private static final Pattern STRONG_DIGEST =
+      Pattern.compile("\\p{XDigit}{64,128}+|[A-Za-z0-9+/]{86}==|[A-Za-z0-9+/]{43}=");
+
+  /** The names of lists whose digests have the lengths of SHA-2, and another algorithm. */
+  private static final Pattern OTHER_HASH =
+      Pattern.compile("(?i)(.*[^a-z0-9])?(b[23]|blake|sha3(?!84)|keccak|sm3)[^/]*");
+
   /** The lines of {@code sha256sum}, of {@code sha256sum --tag}, and of apt's {@code Release}. */
   private static final List<Pattern> LINES =
       Stream.of(
               DIGEST + " [ *](?<path>.+)",
-              "(?:MD5|SHA[-0-9]+) ?\\((?<path>.+)\\) ?= ?" + DIGEST,
+              "(?:MD5|SHA-?1|SHA(?:2?-)?(?:224|256|384|512)) ?\\((?<path>.+)\\) ?= ?" + DIGEST,
               " " + DIGEST + " +\\d+ (?<path>.+)")
           .map(Pattern::compile)
           .toList();
 
   private final String text;
+  private final boolean hasOtherHash;
   private @Nullable Set<String> words;
+  private @Nullable Map<String, List<String>> recordsByDigest;
 
   /**
    * One line that gives a file's digest.
@@ -48,8 +67,9 @@ final class IndexText {
    */
   record Checksum(String path, String digest) {}
 
-  private IndexText(String text) {
+  private IndexText(String text, boolean hasOtherHash) {
     this.text = text;
+    this.hasOtherHash = hasOtherHash;
   }
 
   /** Reads the start of a text, which may be packed with gzip; empty for any other file. */
@@ -64,7 +84,7 @@ final class IndexText {
       }
       in.reset();
       byte[] bytes = TextFile.toUtf8(in.readNBytes(DigestSearch.MAX_BYTES));
-      return Optional.of(new IndexText(new String(bytes, StandardCharsets.UTF_8)));
+      return Optional.of(new IndexText(new String(bytes, StandardCharsets.UTF_8), OTHER_HASH.matcher(String.valueOf(file.getFileName())).matches()));
     } catch (ZipException | EOFException notGzip) {
       return Optional.empty();
     }
@@ -84,11 +104,56 @@ final class IndexText {
     return SEPARATORS.splitAsStream(SignedPath.composed(text)).filter(word -> !word.isEmpty());
   }
 
+  /**
+   * Returns true if one record has both a digest and the end of a path. Otherwise two files that an
+   * index lists could be exchanged.
+   *
+   * @param path with slashes
+   */
+  boolean lists(String path, String digest) {
+    if (recordsByDigest == null) {
+      Map<String, List<String>> all = new HashMap<>();
+      for (String part : RECORD_END.split(SignedPath.composed(text), -1)) {
+        Map<Boolean, List<String>> lines =
+            part.lines().collect(Collectors.partitioningBy(line -> checksum(line).isPresent()));
+        List<String> records = new ArrayList<>(lines.getOrDefault(true, List.of()));
+        records.add(String.join("\n", lines.getOrDefault(false, List.of())));
+        for (String record : records) {
+          STRONG_DIGEST
+              .matcher(record)
+              .results()
+              .forEach(one -> all.computeIfAbsent(one.group(), _ -> new ArrayList<>()).add(record));
+        }
+      }
+      recordsByDigest = all;
+    }
+    return recordsByDigest.getOrDefault(digest, List.of()).stream()
+        .anyMatch(record -> names(record, SignedPath.composed(path)));
+  }
+
+  /** Returns true if a record has the path's last steps, as a whole path or at an address's end. */
+  private static boolean names(String record, String path) {
+    String ends =
+        IntStream.range(0, path.length())
+            .filter(at -> at == 0 || path.charAt(at - 1) == '/')
+            .mapToObj(at -> Pattern.quote(path.substring(at)))
+            .collect(Collectors.joining("|"));
+    return Pattern.compile(
+            "(?:^|[\\s\"'>(=*]|://\\S*/)(?:\\./)?(?:" + ends + ")(?:$|[\\s\"'<),])")
+        .matcher(record.replace('\\', '/'))
+        .find();
+  }
+
+  /** Returns the lines that give a digest of MD5, SHA-1 or SHA-2. */
   List<Checksum> checksums() {
-    return text.lines()
-        .flatMap(line -> LINES.stream().map(form -> form.matcher(line)).filter(Matcher::matches))
-        .map(
-            line -> new Checksum(line.group("path"), line.group("digest").toLowerCase(Locale.ROOT)))
-        .toList();
+    return hasOtherHash ? List.of() : text.lines().flatMap(line -> checksum(line).stream()).toList();
+  }
+
+  private static Optional<Checksum> checksum(String line) {
+    return LINES.stream()
+        .map(form -> form.matcher(line))
+        .filter(Matcher::matches)
+        .findFirst()
+        .map(one -> new Checksum(one.group("path"), one.group("digest").toLowerCase(Locale.ROOT)));
   }
 }

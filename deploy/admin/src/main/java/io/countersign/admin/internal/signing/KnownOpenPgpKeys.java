@@ -56,7 +56,7 @@ public final class KnownOpenPgpKeys {
   /**
    * Fails a good verdict if one of its keys is revoked, or had expired when it was asked to sign.
    */
-  public ListVerification.Result applyTo(ListVerification.Result verdict) throws IOException {
+  ListVerification.Result applyTo(ListVerification.Result verdict) throws IOException {
     for (SignedRequest batch : verdict.batches()) {
       Optional<ListedFiles.Item> item =
           verdict.files().stream()

@@ -44,6 +44,19 @@ record ListReceipt(Path list, Path evidence) {
     return Files.exists(list.getFileName()) ? List.of(byPath) : List.of(byPath, byName());
   }
 
+  /** Returns those of the {@link #files} that hold nothing but an id and a digest. */
+  List<Path> wellFormed() throws IOException {
+    List<Path> all = new ArrayList<>();
+    for (Path file : files()) {
+      if (Files.isRegularFile(file)
+          && Files.size(file) <= MAX_BYTES
+          && Files.readString(file, StandardCharsets.ISO_8859_1).matches("[0-9a-f]{32}( [0-9a-f]{64})?\r?\n?")) {
+        all.add(file);
+      }
+    }
+    return all;
+  }
+
   Path byName() {
     return evidence.resolve(list.getFileName() + ".release");
   }

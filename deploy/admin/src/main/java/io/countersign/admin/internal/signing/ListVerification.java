@@ -81,14 +81,18 @@ public record ListVerification(ListedFiles files, TrustAnchor ring, Demands dema
     }
   }
 
-  /** Checks the signatures, and that other tools would accept what is published. */
-  public Result run() throws IOException {
-    Result signed = signatures();
+  /**
+   * Checks the signatures, and that other tools would accept what is published.
+   *
+   * @param keys tell whether an OpenPGP key is revoked
+   */
+  public Result run(KnownOpenPgpKeys keys) throws IOException {
+    Result signed = keys.applyTo(signatures());
     ListFindings findings = new ListFindings(files);
     List<String> rejections = new ArrayList<>(findings.rejections());
     if (signed.failure().isEmpty()) {
       rejections.addAll(Wholeness.timeStamps(files));
-      rejections.addAll(Wholeness.otherFiles(this, signed));
+      rejections.addAll(Wholeness.otherFiles(this, signed, keys));
     }
     List<String> lines = Stream.concat(rejections.stream(), findings.warnings().stream()).toList();
     Optional<AdminException> failure = signed.failure();

@@ -142,8 +142,14 @@ final class PublishedFiles {
   }
 
   /** Returns the list's own files, which are among the results if those are in the workspace. */
-  private Set<Path> ownFiles() {
-    Set<Path> all = ListedFiles.written(list, rounds.get(0).all());
+  private Set<Path> ownFiles() throws IOException {
+    Set<Path> all = new HashSet<>();
+    if (absolute(list.evidence()).startsWith(absolute(list.to()))) {
+      // Only what verifying has read, and not all that the list could have written.
+      ListEvidence evidence = ListEvidence.open(rounds.get(0), list.evidence());
+      rounds.get(0).all().forEach(item -> all.add(absolute(evidence.file(item))));
+      list.receipt().wellFormed().forEach(file -> all.add(absolute(file)));
+    }
     all.add(absolute(list.file()));
     list.rules().forEach(rule -> rule.certificate().ifPresent(file -> all.add(absolute(file))));
     return all;
@@ -195,7 +201,7 @@ final class PublishedFiles {
               digest.hex(),
               digest.hex().toUpperCase(Locale.ROOT),
               Base64.getEncoder().encodeToString(digest.toByteArray()))
-          .anyMatch(text::mentions)) {
+          .anyMatch(spelled -> text.lists(ListedFiles.portable(file), spelled))) {
         return true;
       }
     }
@@ -209,7 +215,8 @@ final class PublishedFiles {
       String hash = DigestSearch.BY_HEX_LENGTH.get(line.digest().length());
       Optional<Path> file = located(index, line.path());
       if (hash != null
-          && file.isPresent()
+          // 'apt-ftparchive release . >Release' lists its own half-written output.
+          && file.filter(one -> !one.equals(index)).isPresent()
           && !digest(hash, file.get()).hex().equals(line.digest())) {
         stale.add(file.get());
       }

@@ -29,20 +29,24 @@ record ReleaseRounds(List<ListedFiles> verified, List<String> failures) {
    * Verifies the lists that {@code after} connects with a verified one, under the same demands.
    * Anybody may have put a list there, so it counts only if its requests name this release.
    */
-  static ReleaseRounds of(ListVerification own, ListVerification.Result found) throws IOException {
+  static ReleaseRounds of(ListVerification own, ListVerification.Result found, KnownOpenPgpKeys keys) throws IOException {
     List<ListedFiles> verified = new ArrayList<>(List.of(own.files()));
     List<String> failures = new ArrayList<>();
     Set<String> ids = new HashSet<>(ids(found));
+    Set<String> counted = new HashSet<>(Set.of(found.release()));
     for (SigningList list : others(own.files().list())) {
       try {
         ListedFiles files =
             ListedFiles.of(own.files().list().signedPaths() ? list : list.withoutPaths());
         ListVerification.Result round =
-            new ListVerification(files, own.ring(), own.demands()).signatures();
+            keys.applyTo(new ListVerification(files, own.ring(), own.demands()).signatures());
         if (round.failure().isPresent()) {
           failures.add(list.about(Causes.of(round.failure().get())));
         } else if (ids(round).stream().noneMatch(ids::contains)) {
           failures.add(list.about("it was signed for another release"));
+        } else if (!counted.add(round.release())) {
+          // Its own 'to' and certificates would admit further copies of that round's results.
+          failures.add(list.about("another list has signed that round"));
         } else {
           List<String> stamps = Wholeness.timeStamps(files);
           failures.addAll(stamps);

@@ -83,13 +83,13 @@ final class Wholeness {
     return found;
   }
 
-  /** Names what else would be published. Other rounds are verified only if it may be theirs. */
-  static List<String> otherFiles(ListVerification own, ListVerification.Result signed)
+  /** Names what else would be published. Other rounds are verified only if this round leaves files unexplained. */
+  static List<String> otherFiles(ListVerification own, ListVerification.Result signed, KnownOpenPgpKeys keys)
       throws IOException {
     PublishedFiles published = new PublishedFiles(List.of(own.files()));
     List<String> causes = List.of();
     if (published.hasFurtherFiles()) {
-      ReleaseRounds rounds = ReleaseRounds.of(own, signed);
+      ReleaseRounds rounds = ReleaseRounds.of(own, signed, keys);
       published = rounds.verified().size() > 1 ? new PublishedFiles(rounds.verified()) : published;
       causes = published.hasFurtherFiles() ? rounds.failures() : causes;
     }

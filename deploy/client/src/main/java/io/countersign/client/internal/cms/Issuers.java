@@ -19,7 +19,7 @@ final class Issuers {
         if (!chain.contains(one)
             && one.getSubjectX500Principal().equals(issued.getIssuerX500Principal())
             && signed(one.getPublicKey(), issued)
-            && isIntact(one, others)) {
+            && isSignedOrIssuerAbsent(one, others)) {
           chain.add(one);
         }
       }
@@ -30,7 +30,7 @@ final class Issuers {
   /**
    * Returns false if its issuer is among the certificates, itself included, and did not sign it.
    */
-  static boolean isIntact(X509Certificate one, List<X509Certificate> all) {
+  static boolean isSignedOrIssuerAbsent(X509Certificate one, List<X509Certificate> all) {
     List<X509Certificate> issuers =
         all.stream()
             .filter(other -> other.getSubjectX500Principal().equals(one.getIssuerX500Principal()))

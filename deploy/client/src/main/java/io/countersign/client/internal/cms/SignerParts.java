@@ -128,7 +128,7 @@ public final class SignerParts {
     for (X509Certificate one : others) {
       boolean vouched =
           keys.isEmpty()
-              ? Issuers.isIntact(one, found)
+              ? Issuers.isSignedOrIssuerAbsent(one, found)
               : keys.stream().anyMatch(key -> Issuers.signed(key, one));
       if (!chain.remove(one) || !vouched) {
         return Optional.of(one);

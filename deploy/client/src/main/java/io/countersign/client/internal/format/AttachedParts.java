@@ -6,8 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What {@link SignatureFormat#attach} put into a result, and neither the input nor the request
- * determines. Each part has been verified as far as it can be offline.
+ * The parts of a result that cannot be derived from its input or request. Each part has been verified as far as it can be offline.
  *
  * @param chain the signer's certificate first
  * @param values further options and state for {@code attach}

@@ -1,18 +1,15 @@
 package io.countersign.deploy.cli.internal.sign;
 
 import io.countersign.admin.AdminException;
-import io.countersign.admin.internal.signing.KnownOpenPgpKeys;
 import io.countersign.admin.internal.signing.ListEvidenceWriter;
 import io.countersign.admin.internal.signing.ListSigning;
 import io.countersign.admin.internal.signing.ListVerification;
 import io.countersign.admin.internal.signing.ListedFiles;
 import io.countersign.admin.internal.signing.SigningList;
-import io.countersign.deploy.cli.internal.options.RingOptions;
 import io.countersign.deploy.cli.internal.sign.SeveralFilesReport.FileResult;
 import io.countersign.deploy.cli.internal.terminal.Console;
 import io.countersign.deploy.cli.internal.terminal.FailureHandler;
 import io.countersign.deploy.review.internal.SafeText;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -116,9 +113,7 @@ final class ListReport {
   }
 
   /** Prints the verdict on a list, and returns the exit code. */
-  static int verified(ListVerification.Result checked, boolean json) throws IOException {
-    ListVerification.Result found =
-        new KnownOpenPgpKeys(RingOptions.home(Path.of(""))).applyTo(checked);
+  static int verified(ListVerification.Result found, boolean json) {
     List<Verdict> verdicts = found.files().stream().map(ListReport::verdict).toList();
     long bad = verdicts.stream().filter(one -> one.exit() != 0).count();
     int exit = exit(found.failure());

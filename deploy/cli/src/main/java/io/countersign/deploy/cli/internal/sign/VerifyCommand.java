@@ -1,6 +1,7 @@
 package io.countersign.deploy.cli.internal.sign;
 
 import io.countersign.admin.internal.signing.Demands;
+import io.countersign.admin.internal.signing.KnownOpenPgpKeys;
 import io.countersign.admin.internal.signing.ListVerification;
 import io.countersign.admin.internal.signing.ListedFiles;
 import io.countersign.admin.internal.signing.SigningList;
@@ -151,7 +152,7 @@ public final class VerifyCommand implements Callable<Integer> {
     ListedFiles files = ListedFiles.of(SigningList.read(named));
     return ListReport.verified(
         new ListVerification(files, RingPin.of(options), new Demands(demands, allowSigningInput))
-            .run(),
+            .run(new KnownOpenPgpKeys(options.home())),
         options.json());
   }
 
