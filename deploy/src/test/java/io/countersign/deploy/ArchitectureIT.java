@@ -325,6 +325,7 @@ class ArchitectureIT {
             evidence.internal.custody evidence.internal.quorum evidence
             internal.record internal.member internal.licence internal.link
             internal.unlock internal.unwrap internal.backup internal.rehearsal internal.subject
+            internal.chain
             wire guard reshare.internal internal.policy internal.pause
             internal.node offline ceremony.internal ceremony
             """);

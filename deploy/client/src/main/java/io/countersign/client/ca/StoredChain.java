@@ -20,7 +20,7 @@ record StoredChain(CaRing ring, CaKey key) {
     return ring.memory().last(key.publicKey());
   }
 
-  /** Returns certificates that end with this CA's chain, with the approval of that. */
+  /** Returns certificates that end with this CA's chain, paired with that chain's approval. */
   KeyChain withApproval(List<X509Certificate> certificates) {
     return new KeyChain(encoded(certificates), last().flatMap(KeyChain::approval));
   }

@@ -1,5 +1,7 @@
 package io.countersign.deploy.tls;
 
+import java.security.KeyStore;
+import java.io.ByteArrayInputStream;
 import io.countersign.protocol.engine.IdentitySigner;
 import io.countersign.protocol.engine.P256KeyPair;
 import io.countersign.protocol.engine.P256Keys;
@@ -129,5 +131,18 @@ public record SelfSigned(Octets keystore, X509Certificate certificate) {
     String bare = host.replaceAll("^\\[|\\]$", "");
     return new GeneralName(
         IPAddress.isValid(bare) ? GeneralName.iPAddress : GeneralName.dNSName, bare);
+  }
+
+  /** Generates a key with a self-signed certificate, in memory only. */
+  public static TlsIdentity identity(String name, Instant from, Duration validity) {
+    char[] passphrase = name.toCharArray(); // The file never leaves this method.
+    SelfSigned made = create(name, passphrase, from, validity);
+    try {
+      KeyStore store = KeyStore.getInstance("PKCS12");
+      store.load(new ByteArrayInputStream(made.keystore().toByteArray()), passphrase);
+      return TlsIdentity.of(store, passphrase, "a fresh key");
+    } catch (IOException | GeneralSecurityException e) {
+      throw new IllegalStateException("a fresh key store cannot be read", e);
+    }
   }
 }

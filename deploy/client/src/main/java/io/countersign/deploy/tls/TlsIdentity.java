@@ -65,20 +65,7 @@ public final class TlsIdentity {
     }
   }
 
-  /** Generates a key with a self-signed certificate, in memory only. */
-  public static TlsIdentity fresh(String name, Instant from, Duration validity) {
-    char[] passphrase = name.toCharArray(); // The file never leaves this method.
-    SelfSigned made = SelfSigned.create(name, passphrase, from, validity);
-    try {
-      KeyStore store = KeyStore.getInstance("PKCS12");
-      store.load(new ByteArrayInputStream(made.keystore().toByteArray()), passphrase);
-      return of(store, passphrase, "a fresh key");
-    } catch (IOException | GeneralSecurityException e) {
-      throw new IllegalStateException("a fresh key store cannot be read", e);
-    }
-  }
-
-  private static TlsIdentity of(KeyStore store, char[] passphrase, String what)
+  static TlsIdentity of(KeyStore store, char[] passphrase, String what)
       throws GeneralSecurityException, IOException {
     if (store.size() != 1) {
       throw new TlsException(

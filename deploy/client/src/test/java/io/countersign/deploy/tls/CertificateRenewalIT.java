@@ -60,7 +60,7 @@ class CertificateRenewalIT {
 
   @Test
   void aCertificateReissuedWithItsOwnKeyIsSelfSigned() {
-    TlsIdentity own = TlsIdentity.fresh(DEVICE, NOW, Duration.ofDays(1));
+    TlsIdentity own = SelfSigned.identity(DEVICE, NOW, Duration.ofDays(1));
     X509Certificate reissued = own.reissue(own.certificate(), UNTIL);
 
     assertThatCode(() -> reissued.verify(own.certificate().getPublicKey()))
@@ -261,7 +261,7 @@ class CertificateRenewalIT {
         .hasMessageContaining("has the key of " + DEVICE);
     for (int days : new int[] {-2, 1}) {
       X509Certificate untimely =
-          TlsIdentity.fresh(DEVICE, NOW.plus(Duration.ofDays(days)), Duration.ofDays(1))
+          SelfSigned.identity(DEVICE, NOW.plus(Duration.ofDays(days)), Duration.ofDays(1))
               .certificate();
       assertThatThrownBy(() -> propose(DEVICE, untimely, true))
           .hasMessageStartingWith("ring-record:date");
@@ -292,7 +292,7 @@ class CertificateRenewalIT {
   }
 
   private static TlsIdentity oneTime() {
-    return TlsIdentity.fresh("renewal", NOW, Duration.ofDays(1));
+    return SelfSigned.identity("renewal", NOW, Duration.ofDays(1));
   }
 
   private static X509Certificate newKey(String party, String provenBy) {

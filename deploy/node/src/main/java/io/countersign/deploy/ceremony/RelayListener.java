@@ -1,5 +1,6 @@
 package io.countersign.deploy.ceremony;
 
+import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.tls.TlsIdentity;
 import io.countersign.deploy.tls.UnjudgedTls;
 import io.countersign.protocol.internal.text.Causes;
@@ -59,7 +60,7 @@ final class RelayListener implements AutoCloseable {
     this.permits = new Semaphore(seats + SPARE);
     this.server =
         (SSLServerSocket)
-            UnjudgedTls.server(TlsIdentity.fresh("table", now, VALIDITY))
+            UnjudgedTls.server(SelfSigned.identity("table", now, VALIDITY))
                 .getServerSocketFactory()
                 .createServerSocket(listen.getPort(), seats + SPARE, listen.getAddress());
     Threads.start("relay-accept", this::accept);

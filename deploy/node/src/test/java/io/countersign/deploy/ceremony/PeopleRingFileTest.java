@@ -3,6 +3,7 @@ package io.countersign.deploy.ceremony;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.config.ConfigException;
 import io.countersign.deploy.config.RingFileReader;
 import io.countersign.deploy.local.CertificateFiles;
@@ -229,7 +230,7 @@ class PeopleRingFileTest {
         Map.of(
             "maker",
             Octets.of(
-                TlsIdentity.fresh("maker", Instant.now(), Duration.ofDays(1))
+                SelfSigned.identity("maker", Instant.now(), Duration.ofDays(1))
                     .certificate()
                     .getEncoded())));
     String makers = "manufacturers = [ { name = acme, certificate = maker.pem, %s = [ one ] } ]\n";

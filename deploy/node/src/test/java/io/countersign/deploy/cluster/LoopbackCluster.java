@@ -2,6 +2,7 @@ package io.countersign.deploy.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.deploy.tls.SelfSigned;
 import akka.actor.BootstrapSetup;
 import akka.actor.setup.ActorSystemSetup;
 import akka.actor.typed.ActorSystem;
@@ -70,7 +71,7 @@ final class LoopbackCluster implements AutoCloseable {
   void pinReissued(String name) throws CertificateEncodingException {
     Instant now = Instant.now();
     X509Certificate reissued =
-        TlsIdentity.fresh("issuer", now, Duration.ofDays(1))
+        SelfSigned.identity("issuer", now, Duration.ofDays(1))
             .reissue(ring.party(name).orElseThrow().tls(), now.plus(Duration.ofDays(1)));
     String tls = HexFormat.of().formatHex(reissued.getEncoded());
     Ring before = ring;

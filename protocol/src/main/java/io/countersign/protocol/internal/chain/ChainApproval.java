@@ -1,19 +1,18 @@
 package io.countersign.protocol.internal.chain;
 
+import io.countersign.protocol.evidence.ContentKind;
 import io.countersign.protocol.evidence.EvidenceException;
 import io.countersign.protocol.evidence.Json;
 import io.countersign.protocol.evidence.Jws;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.evidence.SigningRequest;
 import io.countersign.protocol.evidence.internal.key.KeyType;
-import io.countersign.protocol.internal.x509.MessageVerifier;
 import io.countersign.protocol.thresholdrsa.Octets;
 import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import java.nio.charset.StandardCharsets;
 import java.security.PublicKey;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * A CA key's statement that these certificates are its chain. Anybody can certify a public key, so
@@ -25,6 +24,8 @@ import java.util.Optional;
  */
 public record ChainApproval(int v, long issued, List<Octets> chain) {
   public static final String TYPE = "countersign-chain+jws";
+
+  static final String CHECK = "ca:chain";
 
   private static final int VERSION = 1;
 
@@ -61,13 +62,14 @@ public record ChainApproval(int v, long issued, List<Octets> chain) {
   }
 
   /**
-   * Checks that a request asks a CA key to approve a chain of its own.
+   * Checks that a request asks a CA key for an approval, in the exact form. A device reads no
+   * certificate: approvers check those, and {@code ChainTrust} ignores any other key's chain.
    *
    * @throws EvidenceException {@code ca:chain}, {@code jws}, {@code jws:type}
    */
   public static ChainApproval requireRequest(
       Ring.KeySet key, SigningRequest request, byte[] content) {
-    require(ChainTrust.isAuthority(key), "key " + key.name() + " lacks the purpose x509");
+    require(isAuthority(key), "key " + key.name() + " lacks the purpose x509");
     ChainApproval approval = read(content);
     PublicKey own = key.verificationKey();
     require(
@@ -79,34 +81,15 @@ public record ChainApproval(int v, long issued, List<Octets> chain) {
     require(
         approval.issued >= 0 && approval.issued <= request.notAfter(),
         "it is dated after the end of its request");
-    new KeyChain(approval.chain).requireOf(key);
     return approval;
   }
 
-  /** Returns the approval in a compact JWS, if one of the keys signed it for its own chain. */
-  static Optional<ChainApproval> verified(String text, List<PublicKey> keys) {
-    try {
-      Jws jws = Jws.parse(text, TYPE, Jws.MAX_CHARS);
-      for (PublicKey key : keys) {
-        if (serial(key).equals(jws.keyId())) {
-          jws.verify(
-              KeyType.joseName(algorithm(key)),
-              jws.keyId(),
-              (input, signature) ->
-                  MessageVerifier.verify(
-                      key, algorithm(key), Octets.of(input), Octets.of(signature)),
-              KeyChain.CHECK);
-          return Optional.of(payload(jws)).filter(one -> new KeyChain(one.chain).isFor(key));
-        }
-      }
-      return Optional.empty();
-    } catch (EvidenceException invalid) {
-      return Optional.empty();
-    }
+  static boolean isAuthority(Ring.KeySet key) {
+    return key.record().purposes().contains(ContentKind.X509.purpose());
   }
 
-  private static ChainApproval payload(Jws jws) {
-    return Json.read(KeyChain.CHECK, jws.payload().toByteArray(), ChainApproval.class);
+  static ChainApproval payload(Jws jws) {
+    return Json.read(CHECK, jws.payload().toByteArray(), ChainApproval.class);
   }
 
   /** Adds the signature that the parser requires. */
@@ -115,17 +98,17 @@ public record ChainApproval(int v, long issued, List<Octets> chain) {
   }
 
   /** As {@link Ring.KeySet#serial}. */
-  private static String serial(PublicKey key) {
+  static String serial(PublicKey key) {
     return Octets.of(key.getEncoded()).sha256().hex().substring(0, 32);
   }
 
-  private static SignatureAlgorithm algorithm(PublicKey key) {
+  static SignatureAlgorithm algorithm(PublicKey key) {
     return KeyType.of(key).defaultAlgorithm();
   }
 
   private static void require(boolean holds, String detail) {
     if (!holds) {
-      throw new EvidenceException(KeyChain.CHECK, detail);
+      throw new EvidenceException(CHECK, detail);
     }
   }
 }

@@ -1,6 +1,10 @@
 package io.countersign.protocol.internal.chain;
 
-import io.countersign.protocol.evidence.ContentKind;
+import io.countersign.protocol.evidence.Jws;
+import io.countersign.protocol.evidence.EvidenceException;
+import io.countersign.protocol.evidence.internal.key.KeyType;
+import io.countersign.protocol.internal.x509.MessageVerifier;
+import io.countersign.protocol.thresholdrsa.SignatureAlgorithm;
 import io.countersign.protocol.evidence.Ring;
 import io.countersign.protocol.internal.x509.SignedDer;
 import io.countersign.protocol.thresholdrsa.Octets;
@@ -18,8 +22,7 @@ import org.bouncycastle.asn1.x509.Certificate;
  * coordinator applies this to the chain that it stores, and each client to the last that it saw.
  * The caller has checked that each certificate is issued by the next.
  *
- * <p>A {@link ChainApproval} covers the end of a chain, from its signer's certificate up. So a
- * subordinate in the same ring carries its parent's.
+ * <p>A {@link ChainApproval} covers the end of a chain, from its signer's certificate up. A subordinate in the same ring needs no approval of its own: it stores its parent's, which covers the upper certificates.
  *
  * @param authorities the ring's CA keys
  */
@@ -32,13 +35,9 @@ public record ChainTrust(List<PublicKey> authorities) {
   public static ChainTrust of(Ring ring) {
     return new ChainTrust(
         ring.keys().stream()
-            .filter(ChainTrust::isAuthority)
+            .filter(ChainApproval::isAuthority)
             .<PublicKey>map(Ring.KeySet::verificationKey)
             .toList());
-  }
-
-  static boolean isAuthority(Ring.KeySet key) {
-    return key.record().purposes().contains(ContentKind.X509.purpose());
   }
 
   /** Returns the topmost certificate that is neither approved nor signed by a CA of the ring. */
@@ -86,7 +85,7 @@ public record ChainTrust(List<PublicKey> authorities) {
     List<Octets> all = chain.certificates();
     return chain
         .approval()
-        .flatMap(text -> ChainApproval.verified(text, authorities))
+        .flatMap(text -> verified(text, authorities))
         .filter(one -> one.chain().size() <= all.size())
         .filter(
             one -> renews(one.chain(), all.subList(all.size() - one.chain().size(), all.size())));
@@ -132,6 +131,29 @@ public record ChainTrust(List<PublicKey> authorities) {
           : Optional.empty();
     } catch (IOException | RuntimeException | StackOverflowError e) {
       // Bouncy Castle reports a wrong structure with many unchecked types, and recurses.
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the approval in a compact JWS, if one of the keys signed it for its own chain. */
+  private static Optional<ChainApproval> verified(String text, List<PublicKey> keys) {
+    try {
+      Jws jws = Jws.parse(text, ChainApproval.TYPE, Jws.MAX_CHARS);
+      for (PublicKey key : keys) {
+        if (ChainApproval.serial(key).equals(jws.keyId())) {
+          SignatureAlgorithm algorithm = ChainApproval.algorithm(key);
+          jws.verify(
+              KeyType.joseName(algorithm),
+              jws.keyId(),
+              (input, signature) ->
+                  MessageVerifier.verify(key, algorithm, Octets.of(input), Octets.of(signature)),
+              KeyChain.CHECK);
+          return Optional.of(ChainApproval.payload(jws))
+              .filter(one -> new KeyChain(one.chain()).isFor(key));
+        }
+      }
+      return Optional.empty();
+    } catch (EvidenceException invalid) {
       return Optional.empty();
     }
   }

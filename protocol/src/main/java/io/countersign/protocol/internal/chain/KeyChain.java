@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param approval the compact JWS of a {@link ChainApproval}, which {@link ChainTrust} verifies
  */
 public record KeyChain(List<Octets> certificates, Optional<String> approval) {
-  public static final String CHECK = "ca:chain";
+  public static final String CHECK = ChainApproval.CHECK;
   private static final int LENGTH_MAX = 10;
   private static final int CERTIFICATE_BYTES_MAX = 64 * 1024;
 

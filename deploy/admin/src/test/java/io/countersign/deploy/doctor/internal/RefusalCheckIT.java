@@ -2,6 +2,7 @@ package io.countersign.deploy.doctor.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.deploy.config.Endpoint;
 import io.countersign.deploy.doctor.internal.RefusalCheck.Answer;
 import io.countersign.deploy.tls.TlsIdentity;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 class RefusalCheckIT {
   private final SSLContext tls =
-      UnjudgedTls.server(TlsIdentity.fresh("peer", Instant.now(), Duration.ofDays(1)));
+      UnjudgedTls.server(SelfSigned.identity("peer", Instant.now(), Duration.ofDays(1)));
 
   @Test
   void aPeerThatEndsEveryConnectionRefuses() throws Exception {

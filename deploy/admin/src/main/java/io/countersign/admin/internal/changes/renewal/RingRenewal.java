@@ -1,5 +1,6 @@
 package io.countersign.admin.internal.changes.renewal;
 
+import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.admin.internal.changes.ChangeResult;
 import io.countersign.admin.internal.changes.RingUpdater;
 import io.countersign.deploy.local.PrivateFiles;
@@ -115,7 +116,7 @@ public final class RingRenewal {
   }
 
   private static Map<String, String> reissue(Ring ring, LocalParties local, Instant until) {
-    TlsIdentity oneTime = TlsIdentity.fresh("renewal", until, Duration.ofDays(1));
+    TlsIdentity oneTime = SelfSigned.identity("renewal", until, Duration.ofDays(1));
     Map<String, String> certificates = new TreeMap<>();
     for (Ring.Party party : ring.parties()) {
       if (!party.revoked() && party.tls().getNotAfter().toInstant().isBefore(until)) {

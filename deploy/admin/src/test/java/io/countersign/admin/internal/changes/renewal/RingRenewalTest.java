@@ -3,6 +3,7 @@ package io.countersign.admin.internal.changes.renewal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.coordinator.internal.assessment.findings.ExpiryFindings;
 import io.countersign.deploy.local.RingFolder;
 import io.countersign.deploy.tls.TlsIdentity;
@@ -77,7 +78,7 @@ class RingRenewalTest {
   void refusesTheStolenKeyAndASecondCertificateWithoutProof() {
     Ring.Party before = ring.party(TestRing.COORDINATOR).orElseThrow();
     X509Certificate sameKey =
-        TlsIdentity.fresh("other", LATER, Duration.ofDays(1)).reissue(before.tls(), LATER);
+        SelfSigned.identity("other", LATER, Duration.ofDays(1)).reissue(before.tls(), LATER);
     assertThatThrownBy(() -> PartyRenewal.checkReplacement(before, sameKey, true))
         .hasMessageContaining("for the stolen key");
 

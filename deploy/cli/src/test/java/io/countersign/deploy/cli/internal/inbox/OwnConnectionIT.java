@@ -3,6 +3,7 @@ package io.countersign.deploy.cli.internal.inbox;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.countersign.deploy.tls.SelfSigned;
 import io.countersign.admin.AdminException;
 import io.countersign.admin.AdminException.Reason;
 import io.countersign.admin.ApprovalSheet;
@@ -285,7 +286,7 @@ class OwnConnectionIT {
   void survivesARenewedCertificateWithAStaleCacheOrNone() throws Exception {
     assertThat(synchronize(file(server), "stale").sequence()).isEqualTo(1);
     TlsIdentity renewed =
-        TlsIdentity.fresh(TestRing.COORDINATOR, Instant.now().minusSeconds(60), Duration.ofDays(9));
+        SelfSigned.identity(TestRing.COORDINATOR, Instant.now().minusSeconds(60), Duration.ofDays(9));
     ConnectionFile old = file(server);
     String renewal =
         PEOPLE.take(

@@ -20,7 +20,7 @@ public final class ChainReview {
   private ChainReview() {}
 
   /**
-   * @param approval has passed {@link ChainApproval#requireRequest}
+   * @param approval with a chain that has passed {@link KeyChain#requireOf}
    */
   public static Review of(String key, ChainApproval approval, Page page) {
     List<Octets> chain = approval.chain();

@@ -24,6 +24,7 @@ import io.countersign.protocol.evidence.internal.change.Renewal;
 import io.countersign.protocol.evidence.internal.custody.AutomaticRecord;
 import io.countersign.protocol.evidence.internal.form.Feature;
 import io.countersign.protocol.internal.chain.ChainApproval;
+import io.countersign.protocol.internal.chain.KeyChain;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -43,8 +44,10 @@ public final class AdminReview {
         return record(ring, request, bytes, page);
       }
       if (ChainApproval.isClaimed(bytes)) {
-        return ChainReview.of(
-            request.key(), ChainApproval.requireRequest(key(ring, request), request, bytes), page);
+        Ring.KeySet key = key(ring, request);
+        ChainApproval approval = ChainApproval.requireRequest(key, request, bytes);
+        new KeyChain(approval.chain()).requireOf(key);
+        return ChainReview.of(request.key(), approval, page);
       }
       return OwnerConsent.isConsent(bytes)
           ? consent(ring, request, bytes, page)

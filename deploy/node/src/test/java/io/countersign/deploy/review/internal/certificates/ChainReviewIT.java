@@ -60,13 +60,21 @@ class ChainReviewIT {
 
     TestPurposes.revise(made, ring, false, "x509");
     Octets foreign = certificate(ring.swa().verificationKey());
-    assertThat(violation(TITLE, content(NOW, foreign))).get().asString().contains("not for key");
-    assertThat(violation(TITLE, content(NOW, own, foreign))).get().asString().contains("issued by");
+    assertThat(unseen(content(NOW, foreign))).contains("not for key");
+    assertThat(unseen(content(NOW, own, foreign))).contains("issued by");
     assertThat(violation("a test", content(NOW, own))).get().asString().contains("form");
     assertThat(violation(TITLE, content(NOW.plusSeconds(1L << 30), own)))
         .get()
         .asString()
         .contains("dated after");
+  }
+
+  /** Returns the sheet of a chain that approvers cannot approve as seen. */
+  private String unseen(byte[] content) {
+    Review review =
+        Reviewer.review(ring, request(TITLE, content).request(), Octets.of(content), false);
+    assertThat(review.kind()).isEqualTo("unseen");
+    return review.items().toString();
   }
 
   private Optional<String> violation(String name, byte[] content) {
