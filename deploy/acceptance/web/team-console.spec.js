@@ -99,7 +99,7 @@ async function approveFor(principal, key, person, colleague) {
   await openRequest(colleague, file);
   await decide(colleague);
   await finish(0, 'sign', file, '--key', key, '--evidence');
-  return run('verify', file, `${file}.sig`, '--evidence', `${file}.evidence`);
+  return run('verify', file, `${file}.sig`, '--evidence', `${file}.evidence`, '--require', `key=${key}`);
 }
 
 async function refuseAnother(person) {

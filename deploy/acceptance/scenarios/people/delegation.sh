@@ -10,7 +10,7 @@ destroyed() { grep -q '"wrapped":""' "$nodes"/vault-*/held/delegations/"$1.copy"
 # signed FILE KEY PATTERN: it gets a valid signature, whose evidence has the pattern.
 signed() {
   must cs sign "$1" --key "$2" --evidence --wait "$limit"
-  says 0 "$3" cs verify "$1" "$1.sig" --evidence "$1.evidence"
+  says 0 "$3" cs verify "$1" "$1.sig" --evidence "$1.evidence" --require "key=$2"
 }
 for name in a b c; do echo "the file $name" >$name; done
 

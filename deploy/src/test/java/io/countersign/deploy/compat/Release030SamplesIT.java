@@ -251,7 +251,7 @@ class Release030SamplesIT {
     String state = "runner/rings/team/client/ring.state";
     Path file = samples.file("short");
     Object[] verify = {
-      "verify", file, file + ".sig", "--evidence", file + ".evidence", "--ring", samples.file(state)
+      "verify", file, file + ".sig", "--evidence", file + ".evidence", "--ring", samples.file(state), "--require=key=main"
     };
 
     assertThat(RingState.decodeTrusted(samples.bytes(state)).hash()).isEqualTo(ring.hash());

@@ -190,11 +190,11 @@ class Release050SamplesIT {
 
   @ParameterizedTest
   @CsvSource({
-    "team, dist/b.txt, granted.asc, refusals=0",
-    "team, rebuilt, rebuilt.sig, rebuilders=2",
-    "local, early, early.sig, in-person=ada"
+    "team, dist/b.txt, granted.asc, refusals=0, people-ed",
+    "team, rebuilt, rebuilt.sig, rebuilders=2, built",
+    "local, early, early.sig, in-person=ada, main"
   })
-  void evidenceMeetsItsDemand(String name, String document, String signature, String demand) {
+  void evidenceMeetsItsDemand(String name, String document, String signature, String demand, String key) {
     Path file = samples.file(signature);
 
     assertThat(
@@ -205,6 +205,7 @@ class Release050SamplesIT {
                 file,
                 "--evidence=" + evidence(file),
                 "--ring=" + name,
+                "--require=key=" + key,
                 "--require=" + demand))
         .isZero();
   }
@@ -256,7 +257,7 @@ class Release050SamplesIT {
   private static void assertMatches(SigningRequest request, Optional<Octets> content, Path copy)
       throws IOException {
     var key = KeyFacts.of(ring, ring.key(request.key()).orElseThrow(), Optional.empty());
-    CopyComparison found = CopyComparison.of(request, key, content, copy);
+    CopyComparison found = CopyComparison.of(request, key, content, copy, "Widget"::equals);
 
     assertThat(found.verdict()).as("%s", found).isEqualTo(CopyComparison.Verdict.MATCHES);
     assertThat(CopyComparison.of(request, key, content, samples.file("early")).verdict())

@@ -153,6 +153,7 @@ class Release070SamplesIT {
         "--pin-file=" + samples.file("ada.pin"),
         "--card=" + samples.file("cy.card"),
         "--pin-file=" + samples.file("cy.pin"),
+        "--without=token",
         "--yes");
 
     assertThat(host.resolve("rings/team/nodes/basalt/shares")).isNotEmptyDirectory();

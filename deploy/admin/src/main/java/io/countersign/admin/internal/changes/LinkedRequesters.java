@@ -17,8 +17,7 @@ import java.util.function.Predicate;
  * still have their keys, and could go on signing under their grants.
  *
  * <p>This never stands in the way of the revocation. The proposer, or a requester that the ring
- * needs for its next change, keeps only the right to propose one, and is left alone if the record
- * cannot do that either.
+ * needs for its next change, keeps only the right to propose one. If even that would make the record invalid, the requester is unchanged, and a warning says so.
  *
  * @param proposer the requester or person who asks for the change
  */
@@ -38,8 +37,8 @@ public record LinkedRequesters(Ring ring, String proposer, Instant now) {
   public RingChange end(RingChange change, Predicate<String> people) {
     RingChange whole = change;
     for (AccessPolicy.Requester rights : linked(people)) {
-      RingChange so = whole;
-      whole = revoked(so, rights).or(() -> restricted(so, rights)).orElse(so);
+      RingChange soFar = whole;
+      whole = revoked(soFar, rights).or(() -> restricted(soFar, rights)).orElse(soFar);
     }
     return whole;
   }

@@ -143,7 +143,7 @@ class DishonestRequesterIT {
   }
 
   @Test
-  void aTrustedCommentMatchesOnlyAsOneLineOfText() throws IOException {
+  void aTrustedCommentMatchesOnlyAsOneConfirmedLineOfText() throws IOException {
     Attempt first =
         ALL.stream().filter(one -> one.format().equals("minisign")).findFirst().orElseThrow();
     for (String tail : List.of("", DishonestRequester.PAYLOAD)) {
@@ -159,7 +159,11 @@ class DishonestRequesterIT {
               true,
               first.copy(),
               tail.isEmpty() ? Truth.HONEST : Truth.FALSE);
-      assertThat(isRight(second, compare(second).verdict() == CopyComparison.Verdict.MATCHES))
+      CopyComparison confirmed =
+          CopyComparison.of(
+              second.request(TestRing.MAIN), keyOf(second), second.content(), second.copy(), _ -> true);
+      assertThat(compare(second).verdict()).isNotEqualTo(CopyComparison.Verdict.MATCHES);
+      assertThat(isRight(second, confirmed.verdict() == CopyComparison.Verdict.MATCHES))
           .isTrue();
     }
   }

@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 public record NewDeviceToken(FirstToken local, boolean acceptsPlain) {
   /**
-   * Returns the devices whose token a new device must match.
+   * Returns the devices that have a token, so that a new device needs one too.
    *
    * @param replaced the device whose place it takes; without one, it is compared with all
    */
@@ -39,6 +39,7 @@ public record NewDeviceToken(FirstToken local, boolean acceptsPlain) {
 
   /** Refuses a join request without a token, if its device's {@link #peers} have one. */
   void requireIn(JoinRequest device, List<String> peers) {
+    // A device that brings a join request has made its keys, so --token would protect nothing here.
     local.requireUse(List.of());
     if (!acceptsPlain && !peers.isEmpty() && !device.hasToken()) {
       throw Names.refused(

@@ -536,7 +536,7 @@ class BackupIT {
                         new Endpoint("127.0.0.1", 1), folder, List.of(), Optional.of(hook)))))
         .singleElement()
         .asString()
-        .endsWith("posts alarms to " + hook);
+        .endsWith("posts alarms to https://hooks.example");
   }
 
   @Test

@@ -234,19 +234,21 @@ class InstallationTest {
         RingChange.of(ring)
             .put(newcomer("pulse", Role.HEARTBEAT, "a.example:7001", "").party())
             .put(newcomer("sat", Role.SATELLITE, "a.example:7000", "").party())
-            .guard(GuardPolicy.of("device-1", beats).asking(asked)));
+            .put(newcomer("far", Role.DEVICE, "a.example:7002", "").party())
+            .guard(GuardPolicy.of("far", beats).asking(asked)));
+    PrivateFiles.deleteTree(Newcomer.of(home, "far").path());
     PrivateFiles.deleteTree(Newcomer.of(home, "pulse").path());
     install(operators);
-    assertThat(switches().isOn("device-1")).as("a first installation").isTrue();
+    assertThat(switches().isOn("far")).as("a first installation").isTrue();
 
     PrivateFiles.deleteTree(folder().node("sat").path());
     sign(PartyChanges.replace(ring, newcomer("sat", Role.SATELLITE, "a.example:7000", "")));
     install(operators);
-    assertThat(switches().isUndecided("device-1")).isTrue();
+    assertThat(switches().isUndecided("far")).isTrue();
 
     sign(PartyChanges.replace(ring, newcomer("sat", Role.SATELLITE, "a.example:7000", "")));
     install();
-    assertThat(switches().isUndecided("device-1")).as("after further new keys").isTrue();
+    assertThat(switches().isUndecided("far")).as("after further new keys").isTrue();
   }
 
   private SatelliteBook.State switches() throws IOException {

@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "import",
     description = {
-      "Store the CA certificate that a parent issued for a key, once the key's approvers agree.",
+      "Have a parent's certificate for a key approved, and store it.",
       "Example: countersign ca import sub.pem root.pem --key sub"
     },
     mixinStandardHelpOptions = true)

@@ -166,7 +166,8 @@ class ConsoleAccountsIT {
               files.findFirst().orElseThrow().toString(),
               "--card=" + safe.resolve("card"),
               "--pin-file=" + safe.resolve("pin"),
-              "--fingerprint=" + ring.genesis().hex());
+              "--fingerprint=" + ring.genesis().hex(),
+              "--yes");
       assertThat(code).as("no record lists the restore yet").isEqualTo(4);
     }
     assertThat(invited()).isEmpty();
