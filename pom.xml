@@ -33,7 +33,7 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <!-- Tests end before most of what the optimizing compiler does would pay, so it starts late and gets no profiles. -->
@@ -47,7 +47,7 @@
     <tests.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:-PrintWarnings -Xlog:pagesize=off</tests.pages>
     <!-- Leaves the interpreter early. deploy/acceptance/checks/junit.sh sets this for its machine. -->
     <tests.machine>${tests.pages} -XX:Tier3InvocationThreshold=100 -XX:Tier3CompileThreshold=800 -XX:Tier3MinInvocationThreshold=30 -XX:Tier3BackEdgeThreshold=4000</tests.machine>
-    <!-- Leaves verifying classes to the scenarios and to the profile verify-bytecode. -->
+    <!-- Leaves verifying classes to the scenarios and to the check "junit plain". -->
     <tests.verifier>-XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</tests.verifier>
     <!-- A module's own options. -->
     <tests.module></tests.module>
@@ -60,11 +60,11 @@
     <akka.version>2.8.5</akka.version>
     <!-- Only the released adapter HttpApi uses it, and only its message types. -->
     <akka.http.version>10.5.3</akka.http.version>
-    <jetty.version>12.1.15</jetty.version>
+    <jetty.version>12.1.16</jetty.version>
     <!-- Not before 3.3.0: earlier versions can lose an acknowledged write (RATIS-2605). -->
     <ratis.version>3.3.0</ratis.version>
     <!-- The line with long-term support. 2.23 applies the limit on strings to Base64 values too, and so refuses large stored rows. -->
-    <jackson.version>2.21.10</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
@@ -95,7 +95,7 @@
       <dependency>
         <groupId>org.junit</groupId>
         <artifactId>junit-bom</artifactId>
-        <version>5.14.5</version>
+        <version>6.1.3</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -182,12 +182,12 @@
       <dependency>
         <groupId>com.webauthn4j</groupId>
         <artifactId>webauthn4j-core</artifactId>
-        <version>0.30.3.RELEASE</version>
+        <version>0.32.0.RELEASE</version>
       </dependency>
       <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
-        <version>10.11.1</version>
+        <version>10.11.2</version>
       </dependency>
       <dependency>
         <!-- Only the streaming cipher, which needs none of the libraries for key sets. -->
@@ -210,17 +210,17 @@
       <dependency>
         <groupId>commons-io</groupId>
         <artifactId>commons-io</artifactId>
-        <version>2.20.0</version>
+        <version>2.22.0</version>
       </dependency>
       <dependency>
         <groupId>commons-codec</groupId>
         <artifactId>commons-codec</artifactId>
-        <version>1.19.0</version>
+        <version>1.23.0</version>
       </dependency>
       <dependency>
         <groupId>org.apache.commons</groupId>
         <artifactId>commons-lang3</artifactId>
-        <version>3.18.0</version>
+        <version>3.22.0</version>
       </dependency>
       <dependency>
         <!-- Only its writer of MSI files, on this build's Bouncy Castle. -->
@@ -250,12 +250,12 @@
         <!-- For Apache POI, which names a version that has CVE-2026-49844. -->
         <groupId>org.apache.logging.log4j</groupId>
         <artifactId>log4j-api</artifactId>
-        <version>2.25.6</version>
+        <version>2.26.1</version>
       </dependency>
       <dependency>
         <groupId>org.apache.logging.log4j</groupId>
         <artifactId>log4j-to-slf4j</artifactId>
-        <version>2.25.6</version>
+        <version>2.26.1</version>
       </dependency>
       <dependency>
         <groupId>com.unboundid</groupId>
@@ -270,7 +270,7 @@
       <dependency>
         <groupId>org.conscrypt</groupId>
         <artifactId>conscrypt-openjdk-uber</artifactId>
-        <version>2.9.0</version>
+        <version>2.10.0</version>
       </dependency>
       <dependency>
         <groupId>io.prometheus</groupId>
@@ -327,12 +327,12 @@
       <dependency>
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
-        <version>2.0.8</version>
+        <version>3.0.9</version>
       </dependency>
       <dependency>
         <groupId>com.tngtech.archunit</groupId>
         <artifactId>archunit</artifactId>
-        <version>1.4.2</version>
+        <version>1.5.1</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -370,12 +370,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.4.2</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <!-- Its files would have the modes of the builder's umask. -->
@@ -389,7 +389,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-dependency-plugin</artifactId>
-          <version>3.8.1</version>
+          <version>3.11.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -399,13 +399,13 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <!-- Runs the integration tests with the same settings as Surefire runs the unit tests. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- The default is the module's jar, and some tests read their module's classes as files. -->
             <classesDirectory>${project.build.outputDirectory}</classesDirectory>
@@ -433,11 +433,11 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>2.46.1</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <googleJavaFormat>
-                <version>1.28.0</version>
+                <version>2.0.0</version>
               </googleJavaFormat>
               <removeUnusedImports/>
             </java>
@@ -449,7 +449,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -460,12 +460,12 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
-                  <message>Countersign needs a JDK of release 17 or later: install one (Debian: apt-get install openjdk-17-jdk-headless) and point JAVA_HOME at it.</message>
+                  <version>[25,)</version>
+                  <message>Countersign needs a JDK of release 25 or later: install one (Debian 13: apt-get install openjdk-25-jdk-headless) and point JAVA_HOME at it.</message>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8.6,)</version>
-                  <message>Countersign is built with Maven 3.8.6 or later.</message>
+                  <version>[3.10,)</version>
+                  <message>Countersign is built with Maven 3.10 or later.</message>
                 </requireMavenVersion>
                 <dependencyConvergence/>
                 <bannedDependencies>
@@ -490,9 +490,9 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
-          <release>17</release>
+          <release>25</release>
           <parameters>true</parameters>
           <proc>none</proc>
           <!-- Else each kind of concatenation generates code as a node starts. -->
@@ -502,7 +502,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
           <!-- The console gets each module's count and, from FailureTraces, each failure. The rest is in target/surefire-reports. -->
@@ -571,22 +571,12 @@
       </build>
     </profile>
     <profile>
-      <!-- A new JDK may reject classes that an older one accepts. -->
-      <id>verify-bytecode</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
-      <properties>
-        <tests.verifier></tests.verifier>
-      </properties>
-    </profile>
-    <profile>
       <!-- Error Prone, NullAway, javac's warnings and the format of the sources. They only check: the classes are the same without them. -->
       <id>lint</id>
       <properties>
-        <errorprone.version>2.42.0</errorprone.version>
+        <errorprone.version>2.54.0</errorprone.version>
         <errorprone.options>-XepExcludedPaths:.*/generated-sources/.* -Xep:DoNotCallSuggester:OFF -Xep:MissingSummary:OFF -Xep:OperatorPrecedence:OFF -Xep:CanonicalDuration:OFF -XepOpt:NullAway:OnlyNullMarked=true</errorprone.options>
-        <nullaway.version>0.12.10</nullaway.version>
+        <nullaway.version>0.14.4</nullaway.version>
       </properties>
       <build>
         <plugins>
@@ -719,7 +709,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.14</version>
+            <version>0.8.16</version>
             <configuration>
               <destFile>${session.executionRootDirectory}/target/jacoco.exec</destFile>
               <dataFile>${session.executionRootDirectory}/target/jacoco.exec</dataFile>

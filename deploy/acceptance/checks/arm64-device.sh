@@ -21,7 +21,7 @@ start_emulated_device() {
   mkdir -p "$work"/{java/bin,logs,pids}
   cat >"$work/java/bin/java" <<END
 #!/bin/sh
-exec qemu-aarch64 -cpu cortex-a72 -L '$arm64' '$arm64/usr/lib/jvm/java-17-openjdk-arm64/bin/java' "\$@"
+exec qemu-aarch64 -cpu cortex-a72 -L '$arm64' '$arm64/usr/lib/jvm/java-25-openjdk-arm64/bin/java' "\$@"
 END
   chmod +x "$work/java/bin/java"
   JAVA_HOME=$work/java run_from_package amber

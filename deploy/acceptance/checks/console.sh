@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs a spec that needs no scenario's ring in real Chromium. Needs Node 20.19 or later, and chromium or $CHROMIUM.
+# Runs a spec that needs no scenario's ring in real Chromium. Needs Node.js 26 or later, and chromium or $CHROMIUM.
 # With SCREENSHOTS=FOLDER, it keeps a picture of each page that it checks.
 # With FIREFOX=PROGRAM, it uses that Firefox instead.
 # `console.sh auditing` runs web/auditing.spec.js: the search, the export, ended requests and people. It needs no ring.

@@ -34,7 +34,7 @@ broken_java() {
   types=$(sed -n 's/^io\..*/&;&$*/p' "$released/deploy/docs/develop/supported-api.txt" | paste -sd';')
   types+=$(printf ';io.countersign.%s' agent.{AgentNode,ApproverCard,'ApprovalPolicy*',HostedAgent,OwnHand} deploy.client)
   mvn --quiet --file "$root/deploy/acceptance/release/japicmp.xml" "-Dmdep.outputFile=$work/japicmp" \
-    org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath >&2
+    org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath >&2
   java -cp "$(cat japicmp)" japicmp.JApiCmp --old "$(jars "$released")" --new "$(jars "$root")" --include "$types" --exclude '*.internal' \
     -a protected --ignore-missing-classes --only-incompatible >compared
   # A line without a tab is a type. One with a tab and a mark is an incompatible change of it.

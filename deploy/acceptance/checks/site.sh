@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the manual's site strictly, and checks it in Chromium: links, other hosts, the search, colours and narrow screens.
-# Needs Debian's mkdocs, mkdocs-material and python3-cmarkgfm, Node 20.19 or later, and chromium or $CHROMIUM.
+# Needs Debian's mkdocs, mkdocs-material and python3-cmarkgfm, Node.js 26 or later, and chromium or $CHROMIUM.
 # shellcheck source=deploy/acceptance/lib.sh
 . "$(dirname "$0")/../lib.sh"
 web=$root/deploy/acceptance/web

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The web pages of every module pass eslint, strict type checks and their unit tests. Needs Node 20.19 or later.
+# The web pages of every module pass eslint, strict type checks and their unit tests. Needs Node.js 26 or later.
 # Usage: web-lint.sh [eslint] [tsc] [test]    (default: all three)
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
@@ -15,9 +15,9 @@ for step; do
       -name '*.js' \( -path '*/src/main/resources/*' -o -path "./$web/*" \) -print0 |
       xargs -0 "$tools/eslint" --config "$web/eslint.config.js" --max-warnings 0
     ;;
-  tsc) "$tools/tsc" --project "$web" ;;
-  # The pages have no package.json that would declare them as modules.
-  test) node --experimental-detect-module --no-warnings --test "$web"/*.test.js ;;
+  # The package named typescript is release 5, whose API openapi-typescript needs.
+  tsc) node "$web/node_modules/typescript-7/bin/tsc" --project "$web" ;;
+  test) node --no-warnings --test "$web"/*.test.js ;;
   *)
     echo "unknown step '$step': use eslint, tsc or test" >&2
     exit 2

@@ -8,8 +8,22 @@
 set -euo pipefail
 own_suite=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
 suite=${HOSTS_SUITE:-$own_suite}
-image=${HOSTS_IMAGES:-$(cd "$(dirname "$0")/../../.." && pwd)/target/hosts}/${1:?name an image}-$suite
-options=('--include=systemd,systemd-sysv,dbus,passwd,sudo,default-jre-headless,libsodium23,openssl')
+image=${HOSTS_IMAGES:-$(cd "$(dirname "$0")/../../.." && pwd)/target/hosts}/${1:?name an image}-$suite-java25
+options=('--include=systemd,systemd-sysv,dbus,passwd,sudo,libsodium23,openssl')
+if [ "$suite" != bookworm ]; then
+  options+=(--include=openjdk-25-jre-headless)
+else
+  # Debian 12 has no Java 25, so its hosts get this machine's, as a package like those of other vendors.
+  # shellcheck disable=SC2016 # For the hook.
+  options+=('--customize-hook=set -e
+    package=$1/tmp/java && mkdir -p "$package/DEBIAN" "$package/usr/bin" "$package/usr/lib/jvm"
+    jlink --add-modules java.se,jdk.charsets,jdk.crypto.cryptoki,jdk.httpserver,jdk.jartool,jdk.jcmd,jdk.localedata,jdk.management,jdk.naming.dns,jdk.net,jdk.security.auth,jdk.unsupported,jdk.zipfs \
+      --generate-cds-archive --output "$package/usr/lib/jvm/java-25"
+    for program in java keytool jarsigner; do ln -s "../lib/jvm/java-25/bin/$program" "$package/usr/bin"; done
+    printf "%s\n" "Package: java-25" "Version: 25" "Architecture: all" "Provides: java25-runtime-headless" "Maintainer: nobody" "Description: Java" >"$package/DEBIAN/control"
+    chmod -R a+rX "$package" && dpkg-deb -Znone --build "$package"
+    chroot "$1" dpkg --install /tmp/java.deb && rm -r "$package" "$package.deb"')
+fi
 # shellcheck disable=SC2016 # For the hook.
 [ "$1" = plain ] || options+=('--include=ansible-core,python3-apt,xz-utils' '--customize-hook=set -e
   mkdir -p "$1/srv/mirror/partial"

@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154 # lib.sh sets the variables.
-# A Windows machine for the client archive: conda-forge's JDK for Windows under Debian's Wine, which .ci/install --full installs.
+# A Windows machine for the client archive: conda-forge's JDK for Windows under Debian's Wine, which .ci/install --all installs.
 export WINEPREFIX=$work/wine WINEDEBUG=-all WINEDLLOVERRIDES='mscoree,mshtml,winemenubuilder.exe='
 drive=$WINEPREFIX/drive_c
 # shellcheck disable=SC2034 # For the check.
@@ -11,8 +11,8 @@ in_wine() { TMPDIR=$work wine "$@" </dev/null 3>&-; }
 undo() { TMPDIR=$work wineserver --kill || true; }
 
 start_wine() {
-  local jdk=$root/target/windows/Library/lib/jvm
-  [ -f "$jdk/bin/java.exe" ] || fail "there is no JDK for Windows: run '.ci/install --full'"
+  local jdk=$root/target/windows-25/Library/lib/jvm
+  [ -f "$jdk/bin/java.exe" ] || fail "there is no JDK 25 for Windows in $jdk: run '.ci/install --all', or put one there"
   mkdir "$WINEPREFIX"
   TMPDIR=$work wineserver --persistent </dev/null >"$work/wineserver.log" 2>&1 3>&-
   must in_wine wineboot --init

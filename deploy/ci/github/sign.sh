@@ -27,7 +27,7 @@ install_client() {
   [ "$actual" = "${pinned,,}" ] || fail "the download has the SHA-256 $actual, not the pinned one, and was not run: check client-url and client-sha256"
   unzip -q "$scratch/client.zip" -d "$scratch"
   # The build may have selected an older Java than the client needs. Hosted runners name their others.
-  export JAVA_HOME=${JAVA_HOME_21_X64:-${JAVA_HOME_17_X64:-${JAVA_HOME:-}}}
+  export JAVA_HOME=${JAVA_HOME_25_X64:-${JAVA_HOME:-}}
 }
 
 countersign() { sh "$scratch"/countersign-client-*/bin/countersign "$@"; }

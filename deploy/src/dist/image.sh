@@ -26,7 +26,7 @@ if ! needed=$("$loader" --library-path "$(dirname "$libcrypto"):$(dirname "$load
   printf 'libcrypto would not load in the image: add the packages of the libraries that lie outside %s to this script\n%s\n' "$root" "$needed" >&2
   exit 1
 fi
-jlink --add-modules java.se,jdk.crypto.ec,jdk.crypto.cryptoki,jdk.httpserver,jdk.unsupported,jdk.net,jdk.zipfs --strip-debug --no-man-pages --no-header-files --compress 2 --output "$root/opt/java"
+jlink --add-modules java.se,jdk.crypto.cryptoki,jdk.httpserver,jdk.unsupported,jdk.net,jdk.zipfs --strip-debug --no-man-pages --no-header-files --compress zip-6 --output "$root/opt/java"
 mkdir -p "$root/opt/countersign" "$root/node" "$root/tmp" "$root/etc"
 tar -xzf "$tarball" -C "$root/opt/countersign" --strip-components 1
 rm "$root"/opt/countersign/tools/deploy-lab-*.jar

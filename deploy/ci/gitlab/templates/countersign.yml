@@ -50,7 +50,7 @@ spec:
       default: deploy
     image:
       description: An image with a JDK of version 17 or later, bash, curl and git.
-      default: maven:3-eclipse-temurin-21
+      default: maven:3-eclipse-temurin-25
 ---
 .$[[ inputs.name ]]-countersign:
   stage: $[[ inputs.stage ]]

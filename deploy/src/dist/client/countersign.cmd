@@ -10,7 +10,7 @@ set "COUNTERSIGN_JAVA=%JAVA_HOME:"=%\bin\java.exe"
 
 :check
 if exist "%COUNTERSIGN_JAVA%" goto run
-echo countersign: java.exe is not found: install Java 17 or later, and point JAVA_HOME at it 1>&2
+echo countersign: java.exe is not found: install Java 25 or later, and point JAVA_HOME at it 1>&2
 exit /b 1
 
 :run

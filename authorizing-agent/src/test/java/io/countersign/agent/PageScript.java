@@ -49,12 +49,11 @@ final class PageScript implements AutoCloseable {
             .findFirst()
             .orElseThrow();
     try {
-      return new ProcessBuilder(
-              "node", "--experimental-detect-module", "--no-warnings", script.toString())
+      return new ProcessBuilder("node", "--no-warnings", script.toString())
           .redirectErrorStream(true)
           .start();
     } catch (IOException missing) {
-      return Assumptions.abort("needs Node 20.19 or later");
+      return Assumptions.abort("needs Node.js 26 or later");
     }
   }
 

@@ -30,7 +30,7 @@ class LauncherScriptIT {
       #!/bin/sh
       for word; do
         case $word in
-          -XshowSettings*) echo '    java.specification.version = 17'; exit 0 ;;
+          -XshowSettings*) echo '    java.specification.version = 25'; exit 0 ;;
           -XX:-BackgroundCompilation) waits=yes ;;
           -XX:ArchiveClassesAtExit=*) [ -z "$waits" ] || : >"${word#*=}"; exit 0 ;;
         esac

@@ -211,7 +211,7 @@ public final class JavaCommand implements NodeCommand {
     command.add("-Xss512k");
     // Otherwise a thread wakes twenty times a second to update unused counters.
     command.add("-XX:-UsePerfData");
-    // Java 24 and later warn when JNA loads a library and when Akka uses Unsafe.
+    // Java warns when JNA loads a library and when Akka uses Unsafe.
     command.add("--enable-native-access=ALL-UNNAMED");
     command.add("-Dsun.misc.unsafe.memory.access=allow");
     if (!archive.isEmpty() && Files.isReadable(Path.of(archive))) {

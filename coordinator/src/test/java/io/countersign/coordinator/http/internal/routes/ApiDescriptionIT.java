@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.InputFormat;
+import com.networknt.schema.InputFormat;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import io.countersign.coordinator.MandateSamples;
@@ -497,7 +498,7 @@ class ApiDescriptionIT {
     ObjectNode whole = JsonNodeFactory.instance.objectNode();
     whole.set("components", description.get("components"));
     whole.setAll((ObjectNode) schema);
-    assertThat(SCHEMAS.getSchema(whole).validate(body, InputFormat.JSON)).as(what).isEmpty();
+    assertThat(SCHEMAS.getSchema(whole.toString()).validate(body, InputFormat.JSON)).as(what).isEmpty();
   }
 
   private static JsonNode body(String operation) {

@@ -10,6 +10,7 @@ import java.security.PrivateKey;
 import java.security.SignatureException;
 import java.security.interfaces.EdECPrivateKey;
 import java.security.interfaces.RSAKey;
+import java.security.spec.AlgorithmParameterSpec;
 import java.security.spec.NamedParameterSpec;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,12 @@ abstract class RingPrivateKey implements PrivateKey {
 
     Rsa(ToolSigner signer, ToolKey key) {
       super(signer, key);
+    }
+
+    /** Returns null, as for any RSA key that is not restricted to PSS. */
+    @Override
+    public @Nullable AlgorithmParameterSpec getParams() {
+      return null;
     }
 
     @Override

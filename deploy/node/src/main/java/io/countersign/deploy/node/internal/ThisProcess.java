@@ -32,7 +32,7 @@ public final class ThisProcess {
     // stored and printed, in libraries too.
     Locale.setDefault(Locale.ROOT);
     useCommonPool();
-    // Java 17 keeps idle connections for 20 minutes, long after a firewall may have forgotten them.
+    // Java keeps idle connections for 30 seconds, which is as long as many servers do.
     System.getProperties().putIfAbsent("jdk.httpclient.keepalive.timeout", "15");
   }
 
@@ -95,7 +95,7 @@ public final class ThisProcess {
   }
 
   /**
-   * Ends the threads of Java's HTTP clients, which cannot be closed before release 21. They wait in
+   * Ends the threads of Java's HTTP clients that are still open, such as shared ones. They wait in
    * native code, and the JVM delays its exit by 300 ms for such a thread.
    */
   public static void endHttpClients() {

@@ -35,7 +35,7 @@ final class HostCheck {
     } catch (NoSuchAlgorithmException e) {
       throw new AdminException(
           Reason.LOCAL,
-          "this Java has no TLS (%s): install a complete runtime (Debian: apt-get install openjdk-17-jre-headless)"
+          "this Java has no TLS (%s): install a complete runtime (Debian 13: apt-get install openjdk-25-jre-headless)"
               .formatted(Causes.of(e)));
     }
   }

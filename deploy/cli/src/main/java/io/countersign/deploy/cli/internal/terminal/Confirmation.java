@@ -172,23 +172,10 @@ public final class Confirmation {
   }
 
   /** Returns the terminal of this process, if it is both standard input and standard output. */
-  @SuppressWarnings("SystemConsoleNull") // isTerminal covers the newer Java releases.
   public static Optional<Terminal> systemTerminal() {
     java.io.Console console = System.console();
-    return console == null || !isTerminal(console)
+    return console == null || !console.isTerminal()
         ? Optional.empty()
         : Optional.of(question -> console.readLine("%s", question));
-  }
-
-  /**
-   * Calls {@code Console.isTerminal()} if it exists. Java 22 and later may have a console without a
-   * terminal.
-   */
-  private static boolean isTerminal(java.io.Console console) {
-    try {
-      return (Boolean) java.io.Console.class.getMethod("isTerminal").invoke(console);
-    } catch (ReflectiveOperationException e) {
-      return true;
-    }
   }
 }
